@@ -6,11 +6,14 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,9 @@ public final class PolicyMeters {
     private final Tags tags;
     private final List<Meter> gauges;
 
+    /** By the type of error: finding a meter in a registry costs more than recording. */
+    private final Map<String, Timer> attempts = new ConcurrentHashMap<>();
+
     Reports(MeterRegistry registry, PolicyRuntime runtime) {
       this.registry = registry;
       this.runtime = runtime;
@@ -63,10 +69,10 @@ public final class PolicyMeters {
     @Override
     public void ended(long latencyNanos, @Nullable Throwable failure) {
       // Prometheus wants the same tags on all.
-      registry
-          .timer(
-              name("attempt.duration"),
-              tags.and("error.type", failure == null ? "none" : CallReports.name(failure)))
+      attempts
+          .computeIfAbsent(
+              failure == null ? "none" : CallReports.name(failure),
+              error -> registry.timer(name("attempt.duration"), tags.and("error.type", error)))
           .record(latencyNanos, TimeUnit.NANOSECONDS);
     }
 

@@ -4,6 +4,7 @@ import io.quorate.gateway.Gateway;
 import io.quorate.gateway.GatewayConfigException;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -16,27 +17,31 @@ import java.util.concurrent.TimeUnit;
 public final class GatewayTool {
   private static final int LOOK_SECONDS = 1;
 
-  /** Each line of the log begins with the time. */
-  private static final Map<String, String> LOG_FORMAT =
+  /** Unless the user sets them. Netty's search for leaks costs a twentieth of each call. */
+  private static final Map<String, String> PROPERTIES =
       Map.of(
-          "showDateTime", "true",
-          "dateTimeFormat", "yyyy-MM-dd'T'HH:mm:ss.SSSXXX",
-          "showThreadName", "false",
-          "showLogName", "false");
+          "org.slf4j.simpleLogger.showThreadName", "false",
+          "org.slf4j.simpleLogger.showLogName", "false",
+          "io.netty.leakDetection.level", "disabled");
 
   private final PrintStream out;
+  private final PrintStream errors;
+  private final LogStream log;
 
-  GatewayTool(PrintStream out) {
+  private GatewayTool(PrintStream out, PrintStream errors) {
     this.out = out;
+    this.errors = errors;
+    this.log = LogStream.before(errors);
   }
 
   /** Runs one command. */
   public static void main(String[] arguments) throws InterruptedException {
-    LOG_FORMAT.forEach(
-        (name, value) ->
-            System.getProperties().putIfAbsent("org.slf4j.simpleLogger." + name, value));
-    System.setErr(LogStream.before(System.err));
-    System.exit(new GatewayTool(System.out).run(arguments));
+    PROPERTIES.forEach(System.getProperties()::putIfAbsent);
+    GatewayTool tool =
+        new GatewayTool(new PrintStream(System.out, true, StandardCharsets.UTF_8), System.err);
+    System.setErr(tool.log);
+    Runtime.getRuntime().addShutdownHook(new Thread(tool.log::drain));
+    System.exit(tool.run(arguments));
   }
 
   /** The exit code: 0 done, 1 the file or the address cannot be used, 2 wrong arguments. */
@@ -60,13 +65,13 @@ public final class GatewayTool {
       }
       return 0;
     } catch (GatewayConfigException | IOException e) {
-      System.err.println("gateway: " + e.getMessage());
+      errors.println("gateway: " + e.getMessage());
       return 1;
     }
   }
 
-  private static int wrongArguments() {
-    System.err.println("gateway: expected --config FILE, check FILE or routes FILE");
+  private int wrongArguments() {
+    errors.println("gateway: expected --config FILE, check FILE or routes FILE");
     return 2;
   }
 
@@ -93,13 +98,18 @@ public final class GatewayTool {
         }
       }
     } finally {
+      log.drain(); // With the lines of the last calls.
       hasEnded.countDown();
     }
   }
 
   /** When it was written; some editors take it away for a moment. */
-  private static FileTime changed(Path file, FileTime otherwise) throws IOException {
-    return Files.exists(file) ? Files.getLastModifiedTime(file) : otherwise;
+  private static FileTime changed(Path file, FileTime otherwise) {
+    try {
+      return Files.getLastModifiedTime(file);
+    } catch (IOException e) {
+      return otherwise;
+    }
   }
 
   private void reload(Gateway gateway, Path file) {
@@ -107,7 +117,7 @@ public final class GatewayTool {
       gateway.reload(file);
       out.println("gateway: " + file + " is in force");
     } catch (GatewayConfigException e) {
-      System.err.println("gateway: " + e.getMessage() + "; what was in force before stays so");
+      errors.println("gateway: " + e.getMessage() + "; what was in force before stays so");
     }
   }
 

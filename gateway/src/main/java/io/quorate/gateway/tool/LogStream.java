@@ -4,38 +4,65 @@ import java.io.BufferedOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Standard error for a log with a line for each request: writes what has come together five times a
- * second, and what is left when the process ends.
+ * Standard error for a log with a line for each request. Puts the time before each line, and writes
+ * what has come together five times a second.
  */
 final class LogStream extends PrintStream {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int PAUSE_MILLIS = 200;
+  private static final DateTimeFormatter SECOND =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  private LogStream(OutputStream out) {
+  /** Formatting a date costs more than the rest of a line. */
+  private record Second(long number, String text) {}
+
+  private final InstantSource clock;
+  private volatile Second last = new Second(-1, "");
+
+  LogStream(OutputStream out, InstantSource clock) {
     super(new BufferedOutputStream(out, BUFFER_BYTES), false, StandardCharsets.UTF_8);
+    this.clock = clock;
   }
 
   /** A buffer before another stream. */
-  static PrintStream before(OutputStream out) {
-    LogStream stream = new LogStream(out);
+  static LogStream before(OutputStream out) {
+    LogStream stream = new LogStream(out, InstantSource.system());
     var unused =
         Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name("log").factory())
             .scheduleWithFixedDelay(
-                stream::write, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-    Runtime.getRuntime().addShutdownHook(new Thread(stream::write));
+                stream::drain, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     return stream;
+  }
+
+  @Override
+  public void println(@Nullable String line) {
+    long millis = clock.millis();
+    Second second = last;
+    if (second.number != millis / 1_000) {
+      second = new Second(millis / 1_000, SECOND.format(Instant.ofEpochMilli(millis)));
+      last = second;
+    }
+    String fraction = Long.toString(1_000 + millis % 1_000).substring(1);
+    writeBytes((second.text + fraction + "Z " + line + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
   /** Loggers ask for this after each line. */
   @Override
   public void flush() {}
 
-  private void write() {
+  /** Writes what is in the buffer. */
+  void drain() {
     super.flush();
   }
 }

@@ -3,10 +3,12 @@ package io.quorate.gateway.internal.call;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 import io.grpc.Metadata;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.path.PathMatcher;
+import io.quorate.gateway.internal.status.PercentText;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,11 +49,12 @@ public final class Dispatcher implements Exchange.Handler {
 
   private Exchange.Listener dispatch(Exchange exchange) {
     Http2Headers request = exchange.request();
-    String target = String.valueOf(request.path());
+    // curl sends the UTF-8 of a query as it is.
+    String target = PercentText.ofBytes(String.valueOf(request.path()));
     int question = target.indexOf('?');
     String path = question < 0 ? target : target.substring(0, question);
     String query = question < 0 ? "" : target.substring(question + 1);
-    CharSequence type = request.get("content-type");
+    CharSequence type = request.get(HttpHeaderNames.CONTENT_TYPE);
     String contentType = type == null ? "" : type.toString();
     return contentType.startsWith(GRPC)
         ? grpc(exchange, contentType, path)

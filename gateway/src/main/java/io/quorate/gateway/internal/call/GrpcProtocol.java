@@ -4,14 +4,22 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
 import io.quorate.gateway.internal.http.Exchange;
+import io.quorate.gateway.internal.http.Head;
 import io.quorate.gateway.internal.status.PercentText;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.function.Consumer;
 
 /** A client that speaks gRPC over HTTP/2. Messages go through as they are. */
 final class GrpcProtocol implements ClientProtocol {
+  private static final AsciiString TYPE = AsciiString.cached("application/grpc");
+  private static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
+  private static final AsciiString STATUS = AsciiString.cached("grpc-status");
+  private static final AsciiString STATUS_OK = AsciiString.cached("0");
   private static final Metadata.Key<byte[]> DETAILS =
       Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
@@ -25,7 +33,7 @@ final class GrpcProtocol implements ClientProtocol {
   }
 
   static boolean isGzip(Http2Headers request) {
-    CharSequence encoding = request.get("grpc-encoding");
+    CharSequence encoding = request.get(ENCODING);
     return encoding != null && encoding.toString().equals("gzip");
   }
 
@@ -46,7 +54,7 @@ final class GrpcProtocol implements ClientProtocol {
   }
 
   private static Http2Headers head(Http2Headers headers) {
-    return headers.status("200").set("content-type", "application/grpc");
+    return headers.status(Head.OK).set(HttpHeaderNames.CONTENT_TYPE, TYPE);
   }
 
   @Override
@@ -55,12 +63,17 @@ final class GrpcProtocol implements ClientProtocol {
   }
 
   static ByteBuf frame(int flags, byte[] message) {
-    ByteBuf prefix = Unpooled.buffer(5 + message.length);
-    return prefix.writeByte(flags).writeInt(message.length).writeBytes(message);
+    return Unpooled.wrappedBuffer(
+        ByteBuffer.allocate(5 + message.length)
+            .put((byte) flags)
+            .putInt(message.length)
+            .put(message)
+            .array());
   }
 
   @Override
   public void end(Status status, Metadata trailers) {
+    exchange.endsWith(status.getCode());
     Http2Headers last = trailers(status, trailers);
     if (hasBegun) {
       exchange.trailers(last);
@@ -71,7 +84,7 @@ final class GrpcProtocol implements ClientProtocol {
 
   static Http2Headers trailers(Status status, Metadata trailers) {
     Http2Headers last = HeaderTranslation.toHeaders(trailers);
-    last.set("grpc-status", Integer.toString(status.getCode().value()));
+    last.set(STATUS, status.isOk() ? STATUS_OK : Integer.toString(status.getCode().value()));
     String description = status.getDescription();
     if (description != null) {
       last.set("grpc-message", PercentText.encode(description));

@@ -60,6 +60,8 @@ final class GrpcWebProtocol implements ClientProtocol {
 
   @Override
   public void readEnd(Consumer<byte[]> messages) {
+    // The last piece may lack its padding.
+    frames.add(decoded(undecoded.toString()), messages);
     frames.end();
   }
 
@@ -91,6 +93,7 @@ final class GrpcWebProtocol implements ClientProtocol {
     if (!hasBegun) {
       begin(new Metadata());
     }
+    exchange.endsWith(status.getCode());
     StringBuilder text = new StringBuilder();
     for (Map.Entry<CharSequence, CharSequence> each : GrpcProtocol.trailers(status, trailers)) {
       text.append(each.getKey()).append(": ").append(each.getValue()).append("\r\n");

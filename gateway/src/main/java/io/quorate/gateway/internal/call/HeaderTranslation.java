@@ -2,10 +2,10 @@ package io.quorate.gateway.internal.call;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.NetUtil;
 import io.quorate.gateway.internal.http.Exchange;
+import io.quorate.gateway.internal.http.Head;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Base64;
@@ -29,7 +29,10 @@ final class HeaderTranslation {
           "expect",
           "forwarded",
           "host",
+          "http2-settings",
           "keep-alive",
+          "proxy-authenticate",
+          "proxy-authorization",
           "proxy-connection",
           "te",
           "trailer",
@@ -62,7 +65,18 @@ final class HeaderTranslation {
     return false;
   }
 
-  private static boolean isPrintable(String value) {
+  /** gRPC allows fewer characters in names than HTTP does. */
+  static boolean isKey(String name) {
+    for (int i = 0; i < name.length(); i++) {
+      char c = name.charAt(i);
+      if (!((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.')) {
+        return false;
+      }
+    }
+    return !name.isEmpty();
+  }
+
+  static boolean isPrintable(String value) {
     for (int i = 0; i < value.length(); i++) {
       if (value.charAt(i) < ' ' || value.charAt(i) > '~') {
         return false;
@@ -80,7 +94,7 @@ final class HeaderTranslation {
         FORWARDED, client instanceof Inet6Address ? "for=\"[" + address + "]\"" : "for=" + address);
     for (Map.Entry<CharSequence, CharSequence> header : exchange.request()) {
       String name = header.getKey().toString();
-      if (isKeptBack(name)) {
+      if (isKeptBack(name) || !isKey(name)) {
         continue;
       }
       String value = header.getValue().toString();
@@ -108,9 +122,9 @@ final class HeaderTranslation {
   }
 
   static Http2Headers toHeaders(Metadata metadata) {
-    Http2Headers headers = new DefaultHttp2Headers();
+    Http2Headers headers = Head.empty();
     for (String name : metadata.keys()) {
-      if (isKeptBack(name)) {
+      if (isKeptBack(name) || !isKey(name)) {
         continue;
       }
       if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
@@ -118,7 +132,12 @@ final class HeaderTranslation {
             .forEach(value -> headers.add(name, TO_BASE64.encodeToString(value)));
       } else {
         values(metadata, Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER))
-            .forEach(value -> headers.add(name, value));
+            .forEach(
+                value -> {
+                  if (isPrintable(value)) {
+                    headers.add(name, value.strip());
+                  }
+                });
       }
     }
     return headers;

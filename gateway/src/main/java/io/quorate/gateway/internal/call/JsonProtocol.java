@@ -5,15 +5,17 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.quorate.gateway.internal.http.Exchange;
+import io.quorate.gateway.internal.http.Head;
 import io.quorate.gateway.internal.json.InvalidRequestException;
 import io.quorate.gateway.internal.json.JsonSplitter;
 import io.quorate.gateway.internal.json.MessageTooLargeException;
@@ -39,7 +41,7 @@ final class JsonProtocol implements ClientProtocol {
   private final List<ByteString> parts = new ArrayList<>();
   private final @Nullable JsonSplitter splitter;
   private final StreamForm form;
-  private Http2Headers head = new DefaultHttp2Headers();
+  private Http2Headers head = Head.empty();
   private @Nullable Content answer;
   private boolean hasBegun;
 
@@ -56,9 +58,9 @@ final class JsonProtocol implements ClientProtocol {
     this.values = values;
     this.query = query;
     this.bytesMax = bytesMax;
-    CharSequence type = exchange.request().get("content-type");
+    CharSequence type = exchange.request().get(HttpHeaderNames.CONTENT_TYPE);
     this.contentType = type == null ? "" : type.toString();
-    this.form = StreamForm.accepted(exchange.request().get("accept"));
+    this.form = StreamForm.accepted(exchange.request().get(HttpHeaderNames.ACCEPT));
     this.splitter =
         rule.method().isClientStreaming() && rule.hasBody()
             ? new JsonSplitter(
@@ -72,7 +74,7 @@ final class JsonProtocol implements ClientProtocol {
 
   @Override
   public void read(ByteBuf data, Consumer<byte[]> messages) {
-    ByteString part = ByteString.copyFrom(ByteBufUtil.getBytes(data));
+    ByteString part = UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(data));
     if (splitter != null) {
       split(() -> splitter.add(part), messages);
     } else if (rule.hasBody()) {
@@ -142,7 +144,8 @@ final class JsonProtocol implements ClientProtocol {
   private void beginStream() {
     if (!hasBegun) {
       hasBegun = true;
-      exchange.headers(head.status("200").set("content-type", form.contentType), false);
+      exchange.headers(
+          head.status(Head.OK).set(HttpHeaderNames.CONTENT_TYPE, form.contentType), false);
     }
   }
 
@@ -165,13 +168,13 @@ final class JsonProtocol implements ClientProtocol {
     } else if (answer == null) {
       fail(Status.INTERNAL.withDescription("the service has sent no answer"), trailers);
     } else {
-      head.status("200");
+      head.status(Head.OK);
       if (!answer.type().isEmpty()) {
-        head.set("content-type", answer.type());
+        head.set(HttpHeaderNames.CONTENT_TYPE, answer.type());
       }
-      head.set("content-length", Integer.toString(answer.data().size()));
+      head.set(HttpHeaderNames.CONTENT_LENGTH, Integer.toString(answer.data().size()));
       exchange.headers(head, false);
-      exchange.data(Unpooled.wrappedBuffer(answer.data().asReadOnlyByteBuffer()), true);
+      exchange.data(Unpooled.wrappedBuffer(answer.data().toByteArray()), true);
     }
   }
 

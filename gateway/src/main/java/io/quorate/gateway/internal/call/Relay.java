@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
+import io.netty.util.AsciiString;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.status.GrpcTimeout;
 import io.quorate.resilience.Importance;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listener, Executor {
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
+  private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
 
   private final Exchange exchange;
   private final ClientProtocol client;
@@ -81,7 +83,7 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
   }
 
   private Optional<Duration> timeout() {
-    CharSequence header = exchange.request().get("grpc-timeout");
+    CharSequence header = exchange.request().get(TIMEOUT);
     try {
       return GrpcTimeout.parse(header == null ? "" : header.toString());
     } catch (IllegalArgumentException e) {

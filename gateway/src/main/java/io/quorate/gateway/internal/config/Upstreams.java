@@ -47,6 +47,9 @@ final class Upstreams implements AutoCloseable {
     }
   }
 
+  /** What a service can send ahead of a client that reads slowly. gRPC's own grows to 8 MiB. */
+  private static final int WINDOW_BYTES = 256 << 10;
+
   private static final Duration MOMENT = Duration.ofSeconds(1);
   private static final int ANSWER_SECONDS = 5;
 
@@ -90,10 +93,9 @@ final class Upstreams implements AutoCloseable {
       Way way, Optional<Policy> policy, @Nullable Registry registry, Optional<EventLoop> loop) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(way.target(), InsecureChannelCredentials.create())
+            .flowControlWindow(WINDOW_BYTES)
             .maxInboundMessageSize(way.messageBytes());
-    if (loop.isPresent()) {
-      builder.eventLoopGroup(loop.get()).channelType(Sockets.connecting());
-    }
+    loop.ifPresent(each -> Sockets.connectOn(each, builder));
     if (registry != null) {
       builder.setNameResolverArg(RegistryNameResolverProvider.REGISTRY, registry);
     }

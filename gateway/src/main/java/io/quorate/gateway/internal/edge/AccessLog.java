@@ -1,5 +1,6 @@
 package io.quorate.gateway.internal.edge;
 
+import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.NetUtil;
@@ -53,6 +54,11 @@ public final class AccessLog implements Exchange.Handler {
       public void onWritable() {
         listener.onWritable();
       }
+
+      @Override
+      public void onStall() {
+        listener.onStall();
+      }
     };
   }
 
@@ -81,7 +87,9 @@ public final class AccessLog implements Exchange.Handler {
     @Override
     public void headers(Http2Headers headers, boolean isEnd) {
       status = String.valueOf(headers.status());
-      ended(headers, isEnd);
+      if (isEnd) {
+        write("");
+      }
       super.headers(headers, isEnd);
     }
 
@@ -96,16 +104,13 @@ public final class AccessLog implements Exchange.Handler {
 
     @Override
     public void trailers(Http2Headers trailers) {
-      ended(trailers, true);
+      write("");
       super.trailers(trailers);
     }
 
-    private void ended(Http2Headers headers, boolean isEnd) {
-      CharSequence code = headers.get("grpc-status");
-      grpcStatus = code == null ? grpcStatus : code.toString();
-      if (isEnd) {
-        write("");
-      }
+    @Override
+    public void endsWith(Status.Code code) {
+      grpcStatus = Integer.toString(code.value());
     }
 
     @Override
@@ -128,17 +133,24 @@ public final class AccessLog implements Exchange.Handler {
       String path = String.valueOf(request().path());
       int question = path.indexOf('?');
       LOG.info(
-          "gateway.access client={} method={} path={} call={} status={} grpc={} bytes={} micros={}"
-              + " end={}",
-          NetUtil.toAddressString(client().getAddress()),
-          PercentText.encode(String.valueOf(request().method())),
-          PercentText.encode(question < 0 ? path : path.substring(0, question)),
-          method,
-          status,
-          grpcStatus,
-          bytes,
-          nanos / 1_000,
-          why);
+          "gateway.access client="
+              + NetUtil.toAddressString(client().getAddress())
+              + " method="
+              + PercentText.ofBytes(String.valueOf(request().method()))
+              + " path="
+              + PercentText.ofBytes(question < 0 ? path : path.substring(0, question))
+              + " call="
+              + method
+              + " status="
+              + status
+              + " grpc="
+              + grpcStatus
+              + " bytes="
+              + bytes
+              + " micros="
+              + nanos / 1_000
+              + " end="
+              + why);
     }
   }
 }

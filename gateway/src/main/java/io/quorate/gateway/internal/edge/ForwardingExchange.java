@@ -1,5 +1,6 @@
 package io.quorate.gateway.internal.edge;
 
+import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -34,6 +35,11 @@ abstract class ForwardingExchange implements Exchange {
   @Override
   public void calls(String method) {
     next.calls(method);
+  }
+
+  @Override
+  public void endsWith(Status.Code code) {
+    next.endsWith(code);
   }
 
   @Override

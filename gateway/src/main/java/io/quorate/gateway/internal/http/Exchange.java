@@ -1,5 +1,6 @@
 package io.quorate.gateway.internal.http;
 
+import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -43,6 +44,9 @@ public interface Exchange {
     /** More of the response can be written. */
     void onWritable();
 
+    /** Next to nothing of the body has arrived for {@link HttpLimits#idle}. */
+    default void onStall() {}
+
     /** For requests that have been answered: what follows does not matter. */
     Listener ANSWERED =
         new Listener() {
@@ -71,6 +75,9 @@ public interface Exchange {
 
   /** Says which method of a service the request is for. */
   default void calls(String method) {}
+
+  /** Says with which status of gRPC the response is about to end. */
+  default void endsWith(Status.Code code) {}
 
   /** The thread of this request. */
   EventLoop eventLoop();

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPromise;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -27,7 +27,6 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.HttpConversionUtil;
-import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
@@ -37,18 +36,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A connection of HTTP/1.1: one {@link Exchange} after the other. */
 // A write that fails closes the connection, which ends its requests.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class Http1Handler extends ChannelDuplexHandler {
+final class Http1Handler extends ChannelInboundHandlerAdapter {
   /** How long the rest of a request is read whose response does not depend on it. */
   private static final int DISCARD_SECONDS = 2;
 
-  /** How long the head of a request may take, from the end of the one before. */
+  /** A large body is written in parts: each one that leaves shows that the client reads. */
+  private static final int PART_BYTES = 64 << 10;
+
   private final Duration idle;
 
   private final Exchange.Handler handler;
@@ -59,7 +59,10 @@ final class Http1Handler extends ChannelDuplexHandler {
   /** Parts that were decoded before anybody wanted them: the decoder does not stop by itself. */
   private final Queue<Object> waiting = new ArrayDeque<>();
 
-  private @Nullable ScheduledFuture<?> headTimer;
+  private final Stall head = new Stall();
+  private final Stall body = new Stall();
+  private final Stall unread = new Stall();
+  private boolean isDraining;
   private boolean isWanted;
   private boolean isDelivering;
 
@@ -72,15 +75,17 @@ final class Http1Handler extends ChannelDuplexHandler {
   public void handlerAdded(ChannelHandlerContext context) {
     this.context = context;
     flush = new TurnFlush(context.executor(), context::flush);
-    wantRequest();
+    Stall.watch(context.channel(), idle, this::tick);
+    want();
   }
 
-  private void wantRequest() {
-    headTimer =
-        context()
-            .executor()
-            .schedule(() -> context().close(), idle.toMillis(), TimeUnit.MILLISECONDS);
-    want();
+  private void tick() {
+    RequestExchange open = current;
+    if (head.tick(open == null) || unread.tick(open != null && open.unsent > 0)) {
+      context().close();
+    } else if (open != null && body.tick(!open.isRequestComplete && open.unconsumed == 0)) {
+      open.listener().onStall();
+    }
   }
 
   /** Asks for the next part: the head of a request, or a piece of its body. */
@@ -99,9 +104,8 @@ final class Http1Handler extends ChannelDuplexHandler {
       take(waiting.remove());
     }
     isDelivering = false;
-    if (isWanted) {
-      context().read();
-    }
+    // Reading on while a call is made shows when its client goes.
+    context().channel().config().setAutoRead(waiting.isEmpty());
   }
 
   private ChannelHandlerContext context() {
@@ -132,9 +136,8 @@ final class Http1Handler extends ChannelDuplexHandler {
   }
 
   private void begin(HttpRequest request) {
-    if (headTimer != null) {
-      headTimer.cancel(false);
-    }
+    head.progress();
+    body.progress();
     Throwable problem = request.decoderResult().cause();
     if (problem != null) {
       refuse(
@@ -197,19 +200,19 @@ final class Http1Handler extends ChannelDuplexHandler {
     }
   }
 
-  /** Nothing was written for a while: the client does not read, or there was nothing to write. */
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof IdleStateEvent && !context.channel().isWritable()) {
+    isDraining |= event instanceof Drain;
+    if (event == Drain.CLOSE && current == null) {
       context.close();
+    } else if (event == Drain.CLOSE && current != null) {
+      current.isKeptAlive = false;
     }
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (headTimer != null) {
-      headTimer.cancel(false);
-    }
+
     waiting.forEach(ReferenceCountUtil::release);
     waiting.clear();
     RequestExchange open = current;
@@ -217,17 +220,6 @@ final class Http1Handler extends ChannelDuplexHandler {
     if (open != null && !open.isResponseComplete) {
       open.isResponseComplete = true;
       open.listener().onCancel();
-    }
-  }
-
-  /** Ends the connection after the request that is under way. */
-  @Override
-  public void close(ChannelHandlerContext context, ChannelPromise promise) {
-    if (current == null || current.isResponseComplete) {
-      context.close(promise);
-    } else {
-      current.isKeptAlive = false;
-      context.channel().closeFuture().addListener(closed -> promise.trySuccess());
     }
   }
 
@@ -243,6 +235,10 @@ final class Http1Handler extends ChannelDuplexHandler {
     private boolean isKeptAlive;
     private @Nullable Listener listener;
     private int unconsumed;
+
+    /** Writes that have not left yet. */
+    private int unsent;
+
     private boolean isRequestComplete;
     private boolean isResponseComplete;
 
@@ -267,6 +263,7 @@ final class Http1Handler extends ChannelDuplexHandler {
         return;
       }
       int bytes = content.content().readableBytes();
+      body.received(bytes);
       isRequestComplete = content instanceof LastHttpContent;
       if (isResponseComplete || bytes == 0) {
         readOn();
@@ -332,7 +329,7 @@ final class Http1Handler extends ChannelDuplexHandler {
         }
       }
       // What the client has not sent yet would have to be read before its next request.
-      isKeptAlive &= isRequestComplete || !hasBody;
+      isKeptAlive &= !isDraining && (isRequestComplete || !hasBody);
       if (isEnd) {
         response.headers().set(HttpHeaderNames.CONTENT_LENGTH, 0);
       } else if (!response.headers().contains(HttpHeaderNames.CONTENT_LENGTH) && !isOldVersion) {
@@ -356,9 +353,28 @@ final class Http1Handler extends ChannelDuplexHandler {
       } else if (isEnd) {
         end(data);
       } else {
-        context().write(new DefaultHttpContent(data));
+        write(new DefaultHttpContent(lastPart(data)));
         flushSoon();
       }
+    }
+
+    /** Writes all other parts. */
+    private ByteBuf lastPart(ByteBuf data) {
+      while (data.readableBytes() > PART_BYTES) {
+        write(new DefaultHttpContent(data.readRetainedSlice(PART_BYTES)));
+      }
+      return data;
+    }
+
+    private ChannelFuture write(HttpContent content) {
+      unsent++;
+      return context()
+          .write(content)
+          .addListener(
+              written -> {
+                unsent--;
+                unread.progress();
+              });
     }
 
     @Override
@@ -375,8 +391,7 @@ final class Http1Handler extends ChannelDuplexHandler {
 
     private void end(ByteBuf data) {
       isResponseComplete = true;
-      context()
-          .writeAndFlush(new DefaultLastHttpContent(data))
+      write(new DefaultLastHttpContent(lastPart(data)))
           .addListener(
               written -> {
                 isResponseSent = written.isSuccess();
@@ -384,6 +399,7 @@ final class Http1Handler extends ChannelDuplexHandler {
                   next();
                 }
               });
+      flushSoon();
       if (isRequestComplete) {
         return;
       }
@@ -397,7 +413,7 @@ final class Http1Handler extends ChannelDuplexHandler {
     private void next() {
       if (isKeptAlive) {
         current = null;
-        wantRequest();
+        want();
       } else {
         context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
       }

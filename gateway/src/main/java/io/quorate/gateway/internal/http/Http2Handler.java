@@ -4,9 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
+import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
@@ -18,13 +22,13 @@ import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import io.quorate.core.time.Ticker;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A connection of HTTP/2: an {@link Exchange} for each stream. */
@@ -33,13 +37,27 @@ import org.jspecify.annotations.Nullable;
 final class Http2Handler extends Http2ConnectionHandler {
 
   static final class Builder extends AbstractHttp2ConnectionHandlerBuilder<Http2Handler, Builder> {
-    private final Duration idle;
+    private final HttpLimits limits;
     private final Exchange.Handler handler;
 
     Builder(HttpLimits limits, Exchange.Handler handler) {
-      this.idle = limits.idle();
+      this.limits = limits;
       this.handler = handler;
-      server(true);
+      Http2Connection connection = new DefaultHttp2Connection(true);
+      // The window of the connection refills at once: a stream that waits holds up no other.
+      connection
+          .local()
+          .flowController(
+              new DefaultHttp2LocalFlowController(
+                  connection, DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO, true));
+      // RFC 9113 §5.3.2 deprecates priorities.
+      connection
+          .remote()
+          .flowController(
+              new DefaultHttp2RemoteFlowController(
+                  connection, new UniformStreamByteDistributor(connection)));
+      connection(connection);
+      decoderEnforceMaxRstFramesPerWindow(0, 0); // ResetBudget does that.
       initialSettings(
           Http2Settings.defaultSettings()
               .maxConcurrentStreams(limits.streams())
@@ -55,18 +73,23 @@ final class Http2Handler extends Http2ConnectionHandler {
     @Override
     protected Http2Handler build(
         Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
-      Http2Handler built = new Http2Handler(decoder, encoder, settings, idle, handler);
+      Http2Handler built = new Http2Handler(decoder, encoder, settings, limits, handler);
       frameListener(built.new Frames());
       return built;
     }
   }
 
+  /** The payload of the PING that follows the announcement of the end. */
+  private static final long DRAIN_PING = 1;
+
+  private final Ticker ticker = Ticker.system();
+  private final ResetBudget resets;
   private final Duration idle;
   private final Exchange.Handler handler;
   private final Http2Connection.PropertyKey key;
 
-  /** Ends the connection unless a stream begins before. */
-  private @Nullable Future<?> idleTimer;
+  private final Stall empty = new Stall();
+  private boolean isClosing;
 
   private @Nullable ChannelHandlerContext context;
   private @Nullable TurnFlush flush;
@@ -75,29 +98,26 @@ final class Http2Handler extends Http2ConnectionHandler {
       Http2ConnectionDecoder decoder,
       Http2ConnectionEncoder encoder,
       Http2Settings settings,
-      Duration idle,
+      HttpLimits limits,
       Exchange.Handler handler) {
     super(decoder, encoder, settings);
-    this.idle = idle;
+    this.idle = limits.idle();
+    this.resets = new ResetBudget(limits.streams());
     this.handler = handler;
     this.key = connection().newKey();
     connection()
         .addListener(
             new Http2ConnectionAdapter() {
-              @Override
-              public void onStreamActive(Http2Stream stream) {
-                endIdleTimer();
-              }
 
               @Override
               public void onStreamClosed(Http2Stream stream) {
                 StreamExchange exchange = stream.getProperty(key);
                 if (exchange != null) {
-                  exchange.closed();
+                  resets.streamClosed(
+                      !exchange.isResponseComplete, ticker.nanos() - exchange.begunNanos);
+                  exchange.cancel();
                 }
-                if (connection().numActiveStreams() == 0) {
-                  startIdleTimer();
-                }
+                empty.progress();
               }
             });
     encoder
@@ -106,7 +126,7 @@ final class Http2Handler extends Http2ConnectionHandler {
             stream -> {
               StreamExchange exchange = stream.getProperty(key);
               if (exchange != null && encoder.flowController().isWritable(stream)) {
-                exchange.unreadTimer.cancel(false);
+
                 exchange.listener().onWritable();
               }
             });
@@ -117,27 +137,64 @@ final class Http2Handler extends Http2ConnectionHandler {
     this.context = context;
     flush = new TurnFlush(context.executor(), () -> flush(context));
     super.handlerAdded(context);
-    startIdleTimer();
+    Stall.watch(context.channel(), idle, this::tick);
   }
 
+  private void tick() {
+    if (empty.tick(connection().numActiveStreams() == 0)) {
+      closeAfterStreams();
+    }
+    try {
+      connection()
+          .forEachActiveStream(
+              stream -> {
+                StreamExchange exchange = stream.getProperty(key);
+                if (exchange != null) {
+                  exchange.tick();
+                }
+                return true;
+              });
+    } catch (Http2Exception e) {
+      onError(context(), false, e);
+    }
+  }
+
+  /** RFC 9113 §6.8: the first GOAWAY refuses no stream; the second follows a round trip later. */
   @Override
-  public void channelInactive(ChannelHandlerContext context) throws Exception {
-    super.channelInactive(context);
-    endIdleTimer();
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event == Drain.ANNOUNCE && !connection().goAwaySent()) {
+      goAway(Integer.MAX_VALUE);
+      encoder().writePing(context, false, DRAIN_PING, context.newPromise());
+      flushSoon();
+    } else if (event == Drain.CLOSE) {
+      closeAfterStreams();
+    }
   }
 
-  private Future<?> later(Runnable task) {
-    return context().executor().schedule(task, idle.toMillis(), TimeUnit.MILLISECONDS);
+  private void goAway(int lastStream) {
+    goAway(
+        context(),
+        lastStream,
+        Http2Error.NO_ERROR.code(),
+        Unpooled.EMPTY_BUFFER,
+        context().newPromise());
   }
 
-  private void startIdleTimer() {
-    endIdleTimer();
-    idleTimer = later(() -> context().channel().close());
+  private void closeAfterStreams() {
+    if (!isClosing) {
+      isClosing = true;
+      goAway(connection().remote().lastStreamCreated());
+      context().channel().close();
+    }
   }
 
-  private void endIdleTimer() {
-    if (idleTimer != null) {
-      idleTimer.cancel(false);
+  /** A broken socket is nothing for the log. */
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) throws Exception {
+    if (cause instanceof IOException) {
+      context.close();
+    } else {
+      super.exceptionCaught(context, cause);
     }
   }
 
@@ -159,7 +216,8 @@ final class Http2Handler extends Http2ConnectionHandler {
         short weight,
         boolean exclusive,
         int padding,
-        boolean isEnd) {
+        boolean isEnd)
+        throws Http2Exception {
       onHeadersRead(context, streamId, headers, padding, isEnd);
     }
 
@@ -169,7 +227,12 @@ final class Http2Handler extends Http2ConnectionHandler {
         int streamId,
         Http2Headers headers,
         int padding,
-        boolean isEnd) {
+        boolean isEnd)
+        throws Http2Exception {
+      if (resets.isSpent()) {
+        throw Http2Exception.connectionError(
+            Http2Error.ENHANCE_YOUR_CALM, "too many streams were reset right after their start");
+      }
       Http2Stream stream = connection().stream(streamId);
       StreamExchange exchange = stream.getProperty(key);
       if (exchange == null) {
@@ -182,23 +245,19 @@ final class Http2Handler extends Http2ConnectionHandler {
       }
     }
 
-    /** The client has read something, of one stream or of any. */
     @Override
-    public void onWindowUpdateRead(ChannelHandlerContext context, int streamId, int bytes)
-        throws Http2Exception {
-      if (streamId == 0) {
-        connection().forEachActiveStream(this::readOn);
-      } else {
-        readOn(connection().stream(streamId));
+    public void onPingAckRead(ChannelHandlerContext context, long data) {
+      if (data == DRAIN_PING) {
+        closeAfterStreams();
       }
     }
 
-    private boolean readOn(Http2Stream stream) {
-      StreamExchange exchange = stream.getProperty(key);
+    @Override
+    public void onWindowUpdateRead(ChannelHandlerContext context, int streamId, int bytes) {
+      StreamExchange exchange = connection().stream(streamId).getProperty(key);
       if (exchange != null) {
-        exchange.isReadOn = true;
+        exchange.unread.progress();
       }
-      return true;
     }
 
     @Override
@@ -206,6 +265,7 @@ final class Http2Handler extends Http2ConnectionHandler {
         ChannelHandlerContext context, int streamId, ByteBuf data, int padding, boolean isEnd) {
       StreamExchange exchange = connection().stream(streamId).getProperty(key);
       if (data.isReadable()) {
+        exchange.body.received(data.readableBytes());
         exchange.listener().onData(data);
       }
       if (isEnd) {
@@ -223,11 +283,12 @@ final class Http2Handler extends Http2ConnectionHandler {
     private boolean isRequestComplete;
     private boolean isResponseComplete;
 
-    /** Ends the stream unless the client reads on. */
-    private Future<?> unreadTimer = CompletableFuture.completedFuture(null);
+    private final long begunNanos = ticker.nanos();
+    private final Stall body = new Stall();
+    private final Stall unread = new Stall();
 
-    /** Whether the client has read anything since that began. */
-    private boolean isReadOn;
+    /** The client's window at the last tick: it changes when bytes leave. */
+    private int window;
 
     StreamExchange(Http2Stream stream, Http2Headers request) {
       this.stream = stream;
@@ -244,8 +305,27 @@ final class Http2Handler extends Http2ConnectionHandler {
       listener().onEnd();
     }
 
-    void closed() {
-      unreadTimer.cancel(false);
+    void tick() {
+      int before = window;
+      window = encoder().flowController().windowSize(stream);
+      boolean isWaiting = isResponseComplete || !isWritable();
+      if (unread.tick(isWaiting && window == before)) {
+        giveUp();
+      } else if (body.tick(!isRequestComplete)) {
+        listener().onStall();
+      }
+    }
+
+    private void giveUp() {
+      if (context().channel().isWritable() && !stream.isResetSent()) {
+        cancel();
+        reset(Http2Error.CANCEL);
+      } else {
+        context().close(); // Not even a reset gets through.
+      }
+    }
+
+    void cancel() {
       if (!isResponseComplete) {
         isResponseComplete = true;
         listener().onCancel();
@@ -286,8 +366,10 @@ final class Http2Handler extends Http2ConnectionHandler {
     @Override
     public void headers(Http2Headers headers, boolean isEnd) {
       if (!isResponseComplete) {
-        encoder().writeHeaders(context(), stream.id(), headers, 0, isEnd, context().newPromise());
-        written(isEnd);
+        written(
+            encoder()
+                .writeHeaders(context(), stream.id(), headers, 0, isEnd, context().newPromise()),
+            isEnd);
       }
     }
 
@@ -300,8 +382,9 @@ final class Http2Handler extends Http2ConnectionHandler {
         return;
       }
       ByteBuf sent = isHead ? Unpooled.EMPTY_BUFFER : data;
-      encoder().writeData(context(), stream.id(), sent, 0, isEnd, context().newPromise());
-      written(isEnd);
+      written(
+          encoder().writeData(context(), stream.id(), sent, 0, isEnd, context().newPromise()),
+          isEnd);
     }
 
     @Override
@@ -314,31 +397,21 @@ final class Http2Handler extends Http2ConnectionHandler {
       headers(trailers, true);
     }
 
-    private void awaitReading() {
-      isReadOn = false;
-      unreadTimer =
-          later(
-              () -> {
-                if (isReadOn) {
-                  awaitReading();
-                } else {
-                  reset(Http2Error.CANCEL);
-                }
-              });
-    }
+    private void written(ChannelFuture write, boolean isEnd) {
 
-    private void written(boolean isEnd) {
-      if (!isWritable() && unreadTimer.isDone()) {
-        awaitReading();
-      }
-      if (isEnd) {
-        isResponseComplete = true;
-        if (!isRequestComplete) {
-          // RFC 9113 §8.1: the response does not depend on what the client still sends.
-          reset(Http2Error.NO_ERROR);
-        }
+      isResponseComplete |= isEnd;
+      if (isEnd && !isRequestComplete) {
+        // Not sooner: a reset discards the frames that wait for their turn.
+        write.addListener(sent -> refuseRest());
       }
       flushSoon();
+    }
+
+    /** RFC 9113 §8.1: the response does not depend on what the client still sends. */
+    private void refuseRest() {
+      if (!isRequestComplete && stream.state() != Http2Stream.State.CLOSED) {
+        reset(Http2Error.NO_ERROR);
+      }
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.ChannelGroupFuture;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
@@ -20,6 +21,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class HttpServer implements AutoCloseable {
   private static final int REFRESH_SECONDS = 5;
   private static final int DRAIN_SECONDS = 10;
+
+  /** How long a request may be on its way when the server begins to end. */
+  private static final int IN_TRANSIT_MILLIS = 500;
 
   private final EventLoopGroup loops;
   private final Channel channel;
@@ -56,6 +60,8 @@ public final class HttpServer implements AutoCloseable {
               .channel(Sockets.listening())
               .option(ChannelOption.SO_REUSEADDR, true)
               .childOption(ChannelOption.TCP_NODELAY, true)
+              .childOption(ChannelOption.SO_KEEPALIVE, true)
+              .childOption(ChannelOption.ALLOCATOR, SmallHeapAllocator.INSTANCE)
               .childHandler(
                   new ChannelInitializer<Channel>() {
                     @Override
@@ -66,7 +72,9 @@ public final class HttpServer implements AutoCloseable {
                             .pipeline()
                             .addLast(certificates.context().newHandler(connection.alloc()));
                       }
-                      connection.pipeline().addLast(new ProtocolSelector(limits, handler));
+                      connection
+                          .pipeline()
+                          .addLast(new WriteCoalescer(), new ProtocolSelector(limits, handler));
                     }
                   })
               .bind(address)
@@ -96,8 +104,14 @@ public final class HttpServer implements AutoCloseable {
   public void drain() {
     if (!isClosed.getAndSet(true)) {
       channel.close().syncUninterruptibly();
-      connections.close().awaitUninterruptibly(DRAIN_SECONDS, TimeUnit.SECONDS);
+      tell(Drain.ANNOUNCE).awaitUninterruptibly(IN_TRANSIT_MILLIS);
+      tell(Drain.CLOSE).awaitUninterruptibly(DRAIN_SECONDS * 1_000L - IN_TRANSIT_MILLIS);
     }
+  }
+
+  private ChannelGroupFuture tell(Drain event) {
+    connections.forEach(connection -> connection.pipeline().fireUserEventTriggered(event));
+    return connections.newCloseFuture();
   }
 
   /** The same, and ends its threads. */

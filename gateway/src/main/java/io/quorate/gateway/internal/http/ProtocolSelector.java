@@ -8,7 +8,6 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http2.Http2CodecUtil;
-import io.netty.handler.timeout.IdleStateHandler;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +20,7 @@ final class ProtocolSelector extends ByteToMessageDecoder {
   private final HttpLimits limits;
   private final Exchange.Handler handler;
   private @Nullable ScheduledFuture<?> timer;
+  private boolean isDraining;
 
   ProtocolSelector(HttpLimits limits, Exchange.Handler handler) {
     this.limits = limits;
@@ -56,15 +56,32 @@ final class ProtocolSelector extends ByteToMessageDecoder {
     if (isHttp2) {
       pipeline.addLast(new Http2Handler.Builder(limits, handler).build());
     } else {
-      context.channel().config().setAutoRead(false);
+
       pipeline.addLast(
           new HttpServerCodec(
               new HttpDecoderConfig()
                   .setMaxInitialLineLength(limits.headerBytes())
                   .setMaxHeaderSize(limits.headerBytes())),
-          new IdleStateHandler(true, 0, limits.idle().toMillis(), 0, TimeUnit.MILLISECONDS),
           new Http1Handler(limits.idle(), handler));
     }
+    if (isDraining) {
+      context.fireUserEventTriggered(Drain.ANNOUNCE);
+    }
     pipeline.remove(this);
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+    isDraining |= event == Drain.ANNOUNCE;
+    if (event == Drain.CLOSE) {
+      context.close();
+    }
+    super.userEventTriggered(context, event);
+  }
+
+  /** A failed handshake or a reset connection is the client's affair, and nothing for the log. */
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    context.close();
   }
 }

@@ -1,6 +1,9 @@
 package io.quorate.gateway.internal.http;
 
+import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -25,8 +28,17 @@ public final class Sockets {
     return HAS_EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 
-  /** What connects on the event loops of a server. */
-  public static Class<? extends Channel> connecting() {
-    return HAS_EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
+  /** Lets a channel of gRPC connect on an event loop of a server. */
+  public static void connectOn(EventLoop loop, NettyChannelBuilder builder) {
+    builder
+        .eventLoopGroup(loop)
+        .channelFactory(Sockets::connecting)
+        .withOption(ChannelOption.ALLOCATOR, SmallHeapAllocator.INSTANCE);
+  }
+
+  private static Channel connecting() {
+    Channel channel = HAS_EPOLL ? new EpollSocketChannel() : new NioSocketChannel();
+    channel.pipeline().addFirst(new WriteCoalescer());
+    return channel;
   }
 }

@@ -21,4 +21,33 @@ public final class PercentText {
     }
     return encoded.toString();
   }
+
+  /**
+   * Escapes what a URL must not hold: spaces, control characters and bytes beyond ASCII.
+   *
+   * @param sent a character for each byte; its own escapes stay
+   */
+  public static String ofBytes(String sent) {
+    int plain = 0;
+    while (plain < sent.length() && isVisible(sent.charAt(plain))) {
+      plain++;
+    }
+    if (plain == sent.length()) {
+      return sent;
+    }
+    StringBuilder encoded = new StringBuilder();
+    for (int i = 0; i < sent.length(); i++) {
+      char c = sent.charAt(i);
+      if (isVisible(c)) {
+        encoded.append(c);
+      } else {
+        encoded.append('%').append(HEX.toHexDigits((byte) c));
+      }
+    }
+    return encoded.toString();
+  }
+
+  private static boolean isVisible(char c) {
+    return c > ' ' && c <= '~';
+  }
 }

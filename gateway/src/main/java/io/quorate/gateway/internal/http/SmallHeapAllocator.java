@@ -1,0 +1,43 @@
+package io.quorate.gateway.internal.http;
+
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.UnpooledHeapByteBuf;
+
+/**
+ * Small buffers on the heap, all others from Netty's pool. Codecs take a buffer for each frame
+ * header; {@link WriteCoalescer} copies it a moment later, so pooling it costs more than it saves.
+ */
+final class SmallHeapAllocator extends AbstractByteBufAllocator {
+  static final SmallHeapAllocator INSTANCE = new SmallHeapAllocator();
+
+  private SmallHeapAllocator() {}
+
+  @Override
+  public ByteBuf buffer(int initialCapacity) {
+    return buffer(initialCapacity, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public ByteBuf buffer(int initialCapacity, int maxCapacity) {
+    return initialCapacity <= WriteCoalescer.SMALL_BYTES
+        ? heapBuffer(initialCapacity, maxCapacity)
+        : directBuffer(initialCapacity, maxCapacity);
+  }
+
+  @Override
+  protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
+    return new UnpooledHeapByteBuf(this, initialCapacity, maxCapacity);
+  }
+
+  @Override
+  protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+    return PooledByteBufAllocator.DEFAULT.directBuffer(initialCapacity, maxCapacity);
+  }
+
+  @Override
+  public boolean isDirectBufferPooled() {
+    return true;
+  }
+}
