@@ -7,10 +7,13 @@ import io.grpc.ClientInterceptors;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.quorate.gateway.internal.call.Backend;
+import io.quorate.gateway.internal.call.RequestMemory;
 import io.quorate.gateway.internal.call.RouteTable;
 import io.quorate.gateway.internal.config.FileGateway;
 import io.quorate.gateway.internal.config.GatewayFile;
 import io.quorate.gateway.internal.config.LiveRoutes;
+import io.quorate.gateway.internal.docs.DocsPages;
+import io.quorate.gateway.internal.edge.Cors;
 import io.quorate.gateway.internal.edge.Edge;
 import io.quorate.gateway.internal.edge.RequestMeters;
 import io.quorate.gateway.internal.guard.GuardRules;
@@ -23,10 +26,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A filter is an interceptor of gRPC. It sees a call after the guards have let it pass: its
  * headers say in {@code quorate-caller} who makes it, and in {@code forwarded} from where. What it
  * refuses by a {@link io.grpc.StatusRuntimeException} is answered in the client's own protocol.
+ * Filters run on the threads that serve connections, and must not block.
  */
 public final class Gateway implements AutoCloseable {
   private final HttpServer server;
@@ -121,7 +129,7 @@ public final class Gateway implements AutoCloseable {
 
   /** Says what a gateway serves. */
   public static final class Builder {
-    private final RouteTable.Builder routes = new RouteTable.Builder(JsonSettings.defaults());
+    private final Map<ServiceDescriptor, Backend> services = new LinkedHashMap<>();
     private final Guards guards = new Guards();
     private InetSocketAddress listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     private Optional<TlsFiles> tls = Optional.empty();
@@ -154,7 +162,7 @@ public final class Gateway implements AutoCloseable {
      * @param value origins of the pages, such as {@code https://shop.example}; {@code *} for all
      */
     public Builder origins(String... value) {
-      origins = Set.of(value);
+      origins = Stream.of(value).map(Cors::origin).collect(Collectors.toSet());
       return this;
     }
 
@@ -165,7 +173,7 @@ public final class Gateway implements AutoCloseable {
      * @param path such as {@code /docs}
      */
     public Builder docs(String path) {
-      docs = Optional.of(path);
+      docs = Optional.of(DocsPages.path(path));
       return this;
     }
 
@@ -186,10 +194,9 @@ public final class Gateway implements AutoCloseable {
     public Builder service(
         ServiceDescriptor service, Channel channel, ClientInterceptor... filters) {
       Channel filtered = ClientInterceptors.interceptForward(channel, filters);
-      routes.add(
-          service,
-          new Backend(filtered, guards.of(GuardRules.none(service.getFullName()))),
-          List.of());
+      Backend backend = new Backend(filtered, guards.of(GuardRules.none(service.getFullName())));
+      var unused = new RouteTable.Builder(JsonSettings.defaults()).add(service, backend, List.of());
+      services.put(service, backend);
       return this;
     }
 
@@ -199,6 +206,8 @@ public final class Gateway implements AutoCloseable {
      * @throws IOException if it cannot listen there
      */
     public Gateway start() throws IOException {
+      RouteTable.Builder routes = new RouteTable.Builder(JsonSettings.of(services.keySet()));
+      services.forEach((service, backend) -> routes.add(service, backend, List.of()));
       RouteTable table = routes.build();
       Edge edge =
           new Edge(
@@ -209,8 +218,9 @@ public final class Gateway implements AutoCloseable {
               origins,
               docs,
               Optional.empty());
+      RequestMemory memory = new RequestMemory(edge.limits().memoryBytes());
       return new Gateway(
-          edge.start(edge.handler(() -> table, new RequestMeters(meters))), () -> table, null);
+          edge.start(edge.handler(table, new RequestMeters(meters), memory)), () -> table, null);
     }
   }
 }

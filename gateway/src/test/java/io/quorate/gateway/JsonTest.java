@@ -49,7 +49,7 @@ class JsonTest {
       delimiter = '|',
       value = {
         "{\"left\": \"x\"}        | left  | Not an int32 value",
-        "{\"lefd\": 1}            | lefd  | Cannot find field",
+        "{\"lefd\": 1}            | lefd  | is unknown (expected: a field of shop.Item)",
         "{\"left\": 1} x          |       | text follows",
         "{left: 1}                |       | no JSON at",
         "{\"left\": 1, \"left\": 2} | left | is there twice"

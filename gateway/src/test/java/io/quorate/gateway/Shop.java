@@ -125,7 +125,12 @@ final class Shop implements AutoCloseable {
   }
 
   HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port() + path))
+    return request(gateway, path);
+  }
+
+  static HttpRequest.Builder request(Gateway gateway, String path) {
+    return HttpRequest.newBuilder(
+            URI.create("http://127.0.0.1:" + gateway.address().getPort() + path))
         .version(HttpClient.Version.HTTP_1_1);
   }
 

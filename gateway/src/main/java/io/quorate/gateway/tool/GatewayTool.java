@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs a gateway, or checks its file. See {@code ./quorate gateway --help}. */
 public final class GatewayTool {
-  private static final int LOOK_SECONDS = 1;
+  private static final int LOOK_MILLIS = 500;
 
   /** Unless the user sets them. Netty's search for leaks costs a twentieth of each call. */
   private static final Map<String, String> PROPERTIES =
@@ -90,12 +90,15 @@ public final class GatewayTool {
                   }));
       out.println("gateway: listening on " + gateway.address());
       gateway.routes().forEach(out::println);
-      while (!isEnding.await(LOOK_SECONDS, TimeUnit.SECONDS)) {
+      FileTime before = seen;
+      while (!isEnding.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
         FileTime now = changed(file, seen);
-        if (!now.equals(seen)) {
+        // Only when it rests: half a file can be valid, and lack its guards.
+        if (!now.equals(seen) && now.equals(before)) {
           seen = now;
           reload(gateway, file);
         }
+        before = now;
       }
     } finally {
       log.drain(); // With the lines of the last calls.

@@ -22,21 +22,24 @@ final class Admission implements Exchange.Listener {
   private final Exchange exchange;
   private final ClientProtocol client;
   private final Target target;
+  private final RequestMemory memory;
   private final Queue<ByteBuf> waiting = new ArrayDeque<>();
   private boolean isComplete;
   private boolean isGone;
   private Exchange.@Nullable Listener next;
 
-  private Admission(Exchange exchange, ClientProtocol client, Target target) {
+  private Admission(Exchange exchange, ClientProtocol client, Target target, RequestMemory memory) {
     this.exchange = exchange;
     this.client = client;
     this.target = target;
+    this.memory = memory;
   }
 
   /** Makes a call, or refuses it. */
-  static Exchange.Listener ask(Exchange exchange, ClientProtocol client, Target target) {
+  static Exchange.Listener ask(
+      Exchange exchange, ClientProtocol client, Target target, RequestMemory memory) {
     exchange.calls(target.label());
-    Admission admission = new Admission(exchange, client, target);
+    Admission admission = new Admission(exchange, client, target, memory);
     Metadata headers;
     try {
       headers = HeaderTranslation.toMetadata(exchange);
@@ -55,7 +58,7 @@ final class Admission implements Exchange.Listener {
 
   private Exchange.Listener begin(Metadata headers, CompletableFuture<Void> pass) {
     if (!pass.isCompletedExceptionally()) {
-      return Relay.start(exchange, client, target, headers);
+      return Relay.start(exchange, client, target, headers, memory);
     }
     Throwable problem = pass.exceptionNow();
     if (problem instanceof StatusRuntimeException refusal) {
@@ -120,6 +123,13 @@ final class Admission implements Exchange.Listener {
   public void onWritable() {
     if (next != null) {
       next.onWritable();
+    }
+  }
+
+  @Override
+  public void onStall() {
+    if (next != null) {
+      next.onStall();
     }
   }
 }

@@ -7,7 +7,6 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -19,22 +18,22 @@ import java.util.concurrent.ThreadLocalRandom;
  *     do when the share grows. Calls without it are chosen at random
  * @param always a header whose calls all go to the new version
  */
-public record Canary(int millionths, Optional<String> by, Optional<Match> always) {
+public record Canary(int millionths, Optional<Metadata.Key<String>> by, Optional<Match> always) {
   private static final int ALL = 1_000_000;
   private static final BigDecimal PERCENT = BigDecimal.valueOf(ALL / 100);
 
   /** A header with a value; any value if it is empty. */
-  public record Match(String header, String value) {
+  public record Match(Metadata.Key<String> header, String value) {
     /** Reads {@code NAME=VALUE}, or {@code NAME} alone. */
     public static Match parse(String text) {
       int equals = text.indexOf('=');
       return equals < 0
-          ? new Match(Canary.header(text), "")
-          : new Match(Canary.header(text.substring(0, equals)), text.substring(equals + 1));
+          ? new Match(HeaderRules.key(text), "")
+          : new Match(HeaderRules.key(text.substring(0, equals)), text.substring(equals + 1));
     }
 
     private boolean matches(Metadata headers) {
-      Iterable<String> values = headers.getAll(key(header));
+      Iterable<String> values = headers.getAll(header);
       if (values != null) {
         for (String each : values) {
           if (value.isEmpty() || each.equals(value)) {
@@ -65,27 +64,6 @@ public record Canary(int millionths, Optional<String> by, Optional<Match> always
   }
 
   /**
-   * The name of a header that a call can be chosen by.
-   *
-   * @throws IllegalArgumentException if it is none, or none that is passed on to services
-   */
-  public static String header(String name) {
-    String lower = name.toLowerCase(Locale.ROOT);
-    if (!lower.matches("[a-z0-9_.-]+")
-        || lower.endsWith(Metadata.BINARY_HEADER_SUFFIX)
-        || HeaderTranslation.isKeptBack(lower)) {
-      throw new IllegalArgumentException(
-          "\"%s\" (expected: the name of a header that services get, with text in it)"
-              .formatted(name));
-    }
-    return lower;
-  }
-
-  private static Metadata.Key<String> key(String header) {
-    return Metadata.Key.of(header, Metadata.ASCII_STRING_MARSHALLER);
-  }
-
-  /**
    * Whether a call goes to the new version.
    *
    * @param service its name: a user who meets one canary first does not meet all of them first
@@ -94,7 +72,7 @@ public record Canary(int millionths, Optional<String> by, Optional<Match> always
     if (always.isPresent() && always.get().matches(headers)) {
       return true;
     }
-    String value = by.map(header -> headers.get(key(header))).orElse(null);
+    String value = by.map(headers::get).orElse(null);
     int place =
         value == null ? ThreadLocalRandom.current().nextInt(ALL) : place(service + "\n" + value);
     return place < millionths;

@@ -1,15 +1,15 @@
 package io.quorate.gateway.internal.call;
 
 import com.google.rpc.Code;
-import com.google.rpc.Status;
 import io.grpc.Metadata;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.quorate.gateway.internal.http.Exchange;
+import io.quorate.gateway.internal.http.Head;
 import io.quorate.gateway.internal.path.PathMatcher;
 import io.quorate.gateway.internal.status.PercentText;
-import java.util.function.Supplier;
+import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,17 +22,18 @@ public final class Dispatcher implements Exchange.Handler {
 
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
-  private final Supplier<RouteTable> routes;
+  private final RouteTable table;
+  private final RequestMemory memory;
   private final int bytesMax;
 
   /**
    * A dispatcher.
    *
-   * @param routes that are in force now
    * @param bytesMax the largest message
    */
-  public Dispatcher(Supplier<RouteTable> routes, int bytesMax) {
-    this.routes = routes;
+  public Dispatcher(RouteTable table, int bytesMax, RequestMemory memory) {
+    this.table = table;
+    this.memory = memory;
     this.bytesMax = bytesMax;
   }
 
@@ -55,7 +56,7 @@ public final class Dispatcher implements Exchange.Handler {
     String path = question < 0 ? target : target.substring(0, question);
     String query = question < 0 ? "" : target.substring(question + 1);
     CharSequence type = request.get(HttpHeaderNames.CONTENT_TYPE);
-    String contentType = type == null ? "" : type.toString();
+    String contentType = type == null ? "" : type.toString().toLowerCase(Locale.ROOT);
     return contentType.startsWith(GRPC)
         ? grpc(exchange, contentType, path)
         : json(exchange, path, query);
@@ -68,22 +69,34 @@ public final class Dispatcher implements Exchange.Handler {
           exchange, 505, Code.UNIMPLEMENTED, "gRPC over HTTP/1.1 (expected: HTTP/2, or gRPC-Web)");
       return Exchange.Listener.ANSWERED;
     }
+    if (!HttpMethod.POST.asciiName().contentEquals(exchange.request().method())) {
+      return refuseMethod(exchange, path, "POST");
+    }
+    if (contentType.contains("+") && !contentType.contains("+proto")) {
+      // The service would not learn of another encoding, and read it as protobuf.
+      JsonError.send(
+          exchange,
+          415,
+          Code.UNIMPLEMENTED,
+          "content-type: " + contentType + " (expected: messages in protobuf)");
+      return Exchange.Listener.ANSWERED;
+    }
     ClientProtocol client =
         isWeb
             ? new GrpcWebProtocol(exchange, contentType, bytesMax)
             : new GrpcProtocol(exchange, bytesMax);
-    Target target = routes.get().method(path);
+    Target target = table.method(path);
     if (target == null) {
       client.end(
           io.grpc.Status.UNIMPLEMENTED.withDescription(path + ": no such method"), new Metadata());
       return Exchange.Listener.ANSWERED;
     }
-    return Admission.ask(exchange, client, target);
+    return Admission.ask(exchange, client, target, memory);
   }
 
   private Exchange.Listener json(Exchange exchange, String path, String query) {
     String method = String.valueOf(exchange.request().method());
-    RouteTable table = routes.get();
+
     PathMatcher.Result<JsonRule> result;
     try {
       result = table.match(method, path);
@@ -99,19 +112,10 @@ public final class Dispatcher implements Exchange.Handler {
           Admission.ask(
               exchange,
               new JsonProtocol(exchange, found.rule(), found.values(), query, bytesMax),
-              found.rule().target());
-      case PathMatcher.OtherMethods<JsonRule> others -> {
-        String allowed = String.join(", ", others.allowed());
-        JsonError.send(
-            exchange,
-            405,
-            new DefaultHttp2Headers().set("allow", allowed),
-            Status.newBuilder()
-                .setCode(Code.UNIMPLEMENTED_VALUE)
-                .setMessage("%s %s (expected: %s)".formatted(method, path, allowed))
-                .build());
-        yield Exchange.Listener.ANSWERED;
-      }
+              found.rule().target(),
+              memory);
+      case PathMatcher.OtherMethods<JsonRule> others ->
+          refuseMethod(exchange, path, String.join(", ", others.allowed()));
       case PathMatcher.NotFound<JsonRule> none -> {
         if (table.unknown().isEmpty()) {
           JsonError.send(exchange, 404, Code.NOT_FOUND, path + ": no such path");
@@ -126,5 +130,11 @@ public final class Dispatcher implements Exchange.Handler {
         yield Exchange.Listener.ANSWERED;
       }
     };
+  }
+
+  private static Exchange.Listener refuseMethod(Exchange exchange, String path, String allowed) {
+    String why = "%s %s (expected: %s)".formatted(exchange.request().method(), path, allowed);
+    JsonError.send(exchange, 405, Head.empty().set("allow", allowed), Code.UNIMPLEMENTED, why);
+    return Exchange.Listener.ANSWERED;
   }
 }

@@ -7,30 +7,23 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import com.google.rpc.BadRequest;
 import com.google.rpc.Code;
-import com.google.rpc.ErrorDetailsProto;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.quorate.gateway.internal.http.Exchange;
+import io.quorate.gateway.internal.http.Head;
 import io.quorate.gateway.internal.json.InvalidRequestException;
-import io.quorate.gateway.internal.json.MessageTooLargeException;
+import io.quorate.gateway.internal.json.JsonSettings;
 import io.quorate.gateway.internal.status.HttpStatusCode;
 import java.util.Optional;
 
 /** Errors as {@code google.rpc.Status} in JSON. */
 final class JsonError {
-  private static final JsonFormat.Printer PRINTER =
-      JsonFormat.printer()
-          .omittingInsignificantWhitespace()
-          .usingTypeRegistry(
-              JsonFormat.TypeRegistry.newBuilder()
-                  .add(ErrorDetailsProto.getDescriptor().getMessageTypes())
-                  .build());
+  private static final JsonFormat.Printer PLAIN = JsonSettings.defaults().printer();
 
   private JsonError() {}
 
@@ -50,41 +43,58 @@ final class JsonError {
             .build());
   }
 
-  /** Details of types that nobody here knows are left out. */
-  static String json(Status status) {
+  /** The error with its details, unless those are of another error or cannot be read. */
+  static Status of(io.grpc.Status status, Metadata trailers) {
     try {
-      return PRINTER.print(status);
+      return StatusProto.fromStatusAndTrailers(status, trailers);
+    } catch (IllegalArgumentException e) {
+      return StatusProto.fromStatusAndTrailers(status, null);
+    }
+  }
+
+  /** Details of types that the printer does not know are left out. */
+  static String json(Status status, JsonFormat.Printer printer) {
+    try {
+      return printer.print(status);
     } catch (InvalidProtocolBufferException e) {
       Status.Builder known = status.toBuilder().clearDetails();
-      status.getDetailsList().stream().filter(JsonError::isKnown).forEach(known::addDetails);
+      status.getDetailsList().stream()
+          .filter(detail -> isKnown(detail, printer))
+          .forEach(known::addDetails);
       try {
-        return PRINTER.print(known);
+        return printer.print(known);
       } catch (InvalidProtocolBufferException impossible) {
         throw new IllegalStateException(impossible);
       }
     }
   }
 
-  private static boolean isKnown(Any detail) {
+  private static boolean isKnown(Any detail, JsonFormat.Printer printer) {
     try {
-      return !PRINTER.print(detail).isEmpty();
+      return !printer.print(detail).isEmpty();
     } catch (InvalidProtocolBufferException e) {
       return false;
     }
   }
 
   /** Sends an error as the whole response. */
-  static void send(Exchange exchange, io.grpc.Status status, Metadata trailers) {
-    Http2Headers head = HeaderTranslation.toHeaders(trailers);
-    Status error = StatusProto.fromStatusAndTrailers(status, trailers);
+  static void send(
+      Exchange exchange,
+      Http2Headers head,
+      io.grpc.Status status,
+      Metadata trailers,
+      JsonFormat.Printer printer) {
+    Status error = of(status, trailers);
     retryAfter(error).ifPresent(seconds -> head.set("retry-after", Long.toString(seconds)));
-    boolean isTooLarge = status.getCause() instanceof MessageTooLargeException;
-    int httpStatus = isTooLarge ? 413 : HttpStatusCode.of(Code.forNumber(error.getCode()));
-    send(exchange, httpStatus, head, error);
+    int httpStatus =
+        status.getCause() instanceof HttpRefusal refusal
+            ? refusal.httpStatus
+            : HttpStatusCode.of(Code.forNumber(error.getCode()));
+    send(exchange, httpStatus, head, json(error, printer));
   }
 
-  static void send(Exchange exchange, int httpStatus, Http2Headers head, Status error) {
-    ByteString body = ByteString.copyFromUtf8(json(error));
+  private static void send(Exchange exchange, int httpStatus, Http2Headers head, String json) {
+    ByteString body = ByteString.copyFromUtf8(json);
     head.status(Integer.toString(httpStatus));
     head.set("content-type", "application/json");
     head.set("content-length", Integer.toString(body.size()));
@@ -93,8 +103,13 @@ final class JsonError {
   }
 
   static void send(Exchange exchange, int httpStatus, Code code, String message) {
+    send(exchange, httpStatus, Head.empty(), code, message);
+  }
+
+  static void send(
+      Exchange exchange, int httpStatus, Http2Headers head, Code code, String message) {
     Status error = Status.newBuilder().setCode(code.getNumber()).setMessage(message).build();
-    send(exchange, httpStatus, new DefaultHttp2Headers(), error);
+    send(exchange, httpStatus, head, json(error, PLAIN));
   }
 
   private static Optional<Long> retryAfter(Status error) {

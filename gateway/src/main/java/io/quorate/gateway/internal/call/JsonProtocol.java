@@ -8,11 +8,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.protobuf.StatusProto;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.Head;
@@ -22,6 +22,7 @@ import io.quorate.gateway.internal.json.MessageTooLargeException;
 import io.quorate.gateway.internal.json.ResponseWriter.Content;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,11 @@ final class JsonProtocol implements ClientProtocol {
   private final List<ByteString> parts = new ArrayList<>();
   private final @Nullable JsonSplitter splitter;
   private final StreamForm form;
+
+  /** Whether each part of the body is a message, as it arrives. */
+  private final boolean isUpload;
+
+  private boolean hasUploaded;
   private Http2Headers head = Head.empty();
   private @Nullable Content answer;
   private boolean hasBegun;
@@ -60,11 +66,15 @@ final class JsonProtocol implements ClientProtocol {
     this.bytesMax = bytesMax;
     CharSequence type = exchange.request().get(HttpHeaderNames.CONTENT_TYPE);
     this.contentType = type == null ? "" : type.toString();
-    this.form = StreamForm.accepted(exchange.request().get(HttpHeaderNames.ACCEPT));
+    this.form =
+        rule.writer().isRaw() || !rule.method().isServerStreaming()
+            ? StreamForm.RAW
+            : StreamForm.accepted(exchange.request().getAll(HttpHeaderNames.ACCEPT));
+    this.isUpload = rule.method().isClientStreaming() && rule.reader().isRaw();
     this.splitter =
-        rule.method().isClientStreaming() && rule.hasBody()
+        rule.method().isClientStreaming() && rule.hasBody() && !isUpload
             ? new JsonSplitter(
-                contentType.startsWith(StreamForm.LINES.contentType)
+                contentType.toLowerCase(Locale.ROOT).startsWith(StreamForm.LINES.contentType)
                     ? JsonSplitter.Form.LINES
                     : JsonSplitter.Form.ARRAY,
                 bytesMax,
@@ -74,9 +84,17 @@ final class JsonProtocol implements ClientProtocol {
 
   @Override
   public void read(ByteBuf data, Consumer<byte[]> messages) {
+    CharSequence coding = exchange.request().get(HttpHeaderNames.CONTENT_ENCODING);
+    if (coding != null && !HttpHeaderValues.IDENTITY.contentEqualsIgnoreCase(coding)) {
+      throw HttpRefusal.of(
+          415, Status.INVALID_ARGUMENT, "content-encoding: " + coding + " (expected: none)");
+    }
     ByteString part = UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(data));
     if (splitter != null) {
       split(() -> splitter.add(part), messages);
+    } else if (isUpload) {
+      hasUploaded = true;
+      messages.accept(message(part));
     } else if (rule.hasBody()) {
       if (body.size() + part.size() > bytesMax) {
         throw MessageFrames.tooLarge(bytesMax);
@@ -89,8 +107,9 @@ final class JsonProtocol implements ClientProtocol {
   public void readEnd(Consumer<byte[]> messages) {
     if (splitter != null) {
       split(splitter::end, messages);
-    } else {
+    } else if (!hasUploaded) {
       messages.accept(message(body));
+      body = ByteString.EMPTY;
     }
   }
 
@@ -132,20 +151,29 @@ final class JsonProtocol implements ClientProtocol {
           .withDescription("the answer cannot be written as JSON: " + e.getMessage())
           .asRuntimeException();
     }
+    if (!HeaderTranslation.isPrintable(content.type())) {
+      throw Status.INTERNAL
+          .withDescription("the answer's content_type is no header value")
+          .asRuntimeException();
+    }
     if (rule.method().isServerStreaming()) {
       String before = hasBegun ? form.between : form.start;
-      beginStream();
+      beginStream(
+          form == StreamForm.RAW && !content.type().isEmpty() ? content.type() : form.contentType);
       write(before + form.before, content.data(), form.after);
     } else {
       answer = content;
     }
   }
 
-  private void beginStream() {
+  private void beginStream(String type) {
     if (!hasBegun) {
       hasBegun = true;
-      exchange.headers(
-          head.status(Head.OK).set(HttpHeaderNames.CONTENT_TYPE, form.contentType), false);
+      if (form != StreamForm.RAW) {
+        head.add(HttpHeaderNames.VARY, HttpHeaderNames.ACCEPT);
+        head.set("x-accel-buffering", "no"); // Else nginx before the gateway holds messages back.
+      }
+      exchange.headers(head.status(Head.OK).set(HttpHeaderNames.CONTENT_TYPE, type), false);
     }
   }
 
@@ -163,7 +191,7 @@ final class JsonProtocol implements ClientProtocol {
       fail(status, trailers);
     } else if (rule.method().isServerStreaming()) {
       String start = hasBegun ? "" : form.start;
-      beginStream();
+      beginStream(form.contentType);
       exchange.data(Unpooled.copiedBuffer(start + form.end, US_ASCII), true);
     } else if (answer == null) {
       fail(Status.INTERNAL.withDescription("the service has sent no answer"), trailers);
@@ -180,10 +208,20 @@ final class JsonProtocol implements ClientProtocol {
 
   private void fail(Status status, Metadata trailers) {
     if (!hasBegun) {
-      JsonError.send(exchange, status, trailers);
+      JsonError.send(
+          exchange,
+          head.add(HeaderTranslation.toHeaders(trailers)),
+          status,
+          trailers,
+          rule.errors());
       return;
     }
-    String error = JsonError.json(StatusProto.fromStatusAndTrailers(status, trailers));
+    exchange.endsWith(status.getCode());
+    if (form == StreamForm.RAW) {
+      exchange.reset(); // It has no place for an error.
+      return;
+    }
+    String error = JsonError.json(JsonError.of(status, trailers), rule.errors());
     write(form.between, ByteString.copyFromUtf8(form.error(error)), form.end);
     exchange.data(Unpooled.EMPTY_BUFFER, true);
   }

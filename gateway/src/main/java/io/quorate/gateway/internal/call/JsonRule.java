@@ -1,6 +1,7 @@
 package io.quorate.gateway.internal.call;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.util.JsonFormat;
 import io.quorate.gateway.internal.json.JsonSettings;
 import io.quorate.gateway.internal.json.RequestReader;
 import io.quorate.gateway.internal.json.ResponseWriter;
@@ -10,13 +11,15 @@ import io.quorate.gateway.internal.path.PathTemplate;
  * What a rule of {@code google.api.http} says about the messages of a method.
  *
  * @param hasBody whether the body of the request is read
+ * @param errors knows the types that their details may have
  */
 record JsonRule(
     Target target,
     MethodDescriptor method,
     RequestReader reader,
     boolean hasBody,
-    ResponseWriter writer) {
+    ResponseWriter writer,
+    JsonFormat.Printer errors) {
 
   /**
    * Reads a rule.
@@ -39,6 +42,7 @@ record JsonRule(
             path.variables().stream().map(PathTemplate.Variable::field).toList(),
             settings),
         !body.isEmpty(),
-        new ResponseWriter(method.getOutputType(), responseBody, settings));
+        new ResponseWriter(method.getOutputType(), responseBody, settings),
+        settings.printer());
   }
 }

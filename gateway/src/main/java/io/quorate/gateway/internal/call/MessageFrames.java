@@ -46,7 +46,6 @@ final class MessageFrames {
           return;
         }
         length = length();
-        message = NOTHING;
         messageBytes = 0;
       }
       int bytes = Math.min(length - messageBytes, data.readableBytes());
@@ -58,7 +57,9 @@ final class MessageFrames {
       messageBytes += bytes;
       if (messageBytes == length) {
         prefixBytes = 0;
-        messages.accept(prefix[0] == 0 ? message : decompressed());
+        byte[] complete = prefix[0] == 0 ? message : decompressed();
+        message = NOTHING; // A stream that rests keeps none.
+        messages.accept(complete);
       }
     }
   }
@@ -96,11 +97,10 @@ final class MessageFrames {
   }
 
   static RuntimeException tooLarge(int bytesMax) {
-    MessageTooLargeException why = new MessageTooLargeException(bytesMax);
-    return Status.RESOURCE_EXHAUSTED
-        .withDescription(why.getMessage())
-        .withCause(why)
-        .asRuntimeException();
+    return HttpRefusal.of(
+        413,
+        Status.RESOURCE_EXHAUSTED,
+        String.valueOf(new MessageTooLargeException(bytesMax).getMessage()));
   }
 
   void end() {

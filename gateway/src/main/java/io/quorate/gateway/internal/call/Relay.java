@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -16,6 +17,7 @@ import io.quorate.resilience.PolicyInterceptor;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +35,13 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
   private final ClientProtocol client;
   private final Target target;
   private final Metadata headers;
+  private final RequestMemory.Share memory;
+  private @Nullable Future<?> deadlineTimer;
+  private boolean hasMessage;
+
+  /** Bytes that have arrived since the last message was complete. */
+  private int partBytes;
+
   private @Nullable ClientCall<byte[], byte[]> call;
 
   /** Bytes of the request for which the service has no room yet. */
@@ -46,11 +55,17 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
   /** Whether the call is just being told something: it must not answer meanwhile. */
   private boolean isTelling;
 
-  private Relay(Exchange exchange, ClientProtocol client, Target target, Metadata headers) {
+  private Relay(
+      Exchange exchange,
+      ClientProtocol client,
+      Target target,
+      Metadata headers,
+      RequestMemory memory) {
     this.exchange = exchange;
     this.client = client;
     this.target = target;
     this.headers = headers;
+    this.memory = memory.new Share();
   }
 
   /**
@@ -58,20 +73,29 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
    *
    * @param headers for the service
    */
-  static Relay start(Exchange exchange, ClientProtocol client, Target target, Metadata headers) {
-    Relay relay = new Relay(exchange, client, target, headers);
+  static Relay start(
+      Exchange exchange,
+      ClientProtocol client,
+      Target target,
+      Metadata headers,
+      RequestMemory memory) {
+    Relay relay = new Relay(exchange, client, target, headers, memory);
     relay.guarded(relay::start);
     return relay;
   }
 
   private void start() {
     CallOptions options =
-        timeout()
-            .map(
-                time -> CallOptions.DEFAULT.withDeadlineAfter(time.toNanos(), TimeUnit.NANOSECONDS))
-            .orElse(CallOptions.DEFAULT)
-            .withExecutor(this)
-            .withOption(Backend.EVENT_LOOP, exchange.eventLoop());
+        CallOptions.DEFAULT.withExecutor(this).withOption(Backend.EVENT_LOOP, exchange.eventLoop());
+    Optional<Duration> timeout = timeout();
+    if (timeout.isPresent()) {
+      Deadline deadline = Deadline.after(timeout.get().toNanos(), TimeUnit.NANOSECONDS);
+      deadlineTimer = deadline.runOnExpiration(this::expire, exchange.eventLoop());
+      options =
+          options
+              .withDeadline(deadline)
+              .withOption(ClientDeadline.KEY, new ClientDeadline(deadline, this::expire));
+    }
     Optional<Importance> importance = target.backend().guard().importance();
     if (importance.isPresent()) {
       options = options.withOption(PolicyInterceptor.IMPORTANCE, importance.get());
@@ -80,6 +104,13 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
     call = begun;
     begun.start(this, headers);
     begun.request(1);
+  }
+
+  private void expire() {
+    if (!isOver) {
+      fail(
+          Status.DEADLINE_EXCEEDED.withDescription("grpc-timeout: the time is up"), new Metadata());
+    }
   }
 
   private Optional<Duration> timeout() {
@@ -122,14 +153,23 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
   }
 
   private void fail(Status status, Metadata trailers) {
-    if (call != null) {
-      call.cancel(status.getDescription(), null);
-    }
+    // First: a call may report its cancellation at once, which is not what the client is to hear.
     end(status, trailers);
+    if (call != null) {
+      call.cancel("ended by the gateway: " + status.getCode(), null);
+    }
+  }
+
+  private void finish() {
+    isOver = true;
+    memory.keep(0);
+    if (deadlineTimer != null) {
+      deadlineTimer.cancel(false);
+    }
   }
 
   private void end(Status status, Metadata trailers) {
-    isOver = true;
+    finish();
     try {
       client.end(status, trailers);
     } catch (RuntimeException e) {
@@ -144,20 +184,61 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
 
   @Override
   public void onData(ByteBuf data) {
-    unconsumed += data.readableBytes();
-    guarded(() -> client.read(data, call()::sendMessage));
+    int bytes = data.readableBytes();
+    unconsumed += bytes;
+    guarded(
+        () -> {
+          partBytes += bytes;
+          memory.add(bytes);
+          client.read(data, this::send);
+        });
     // gRPC does not tell calls with one message when there is room: the limit of messages bounds
     // them.
-    if (isOver || target.method().getType().clientSendsOneMessage() || call().isReady()) {
+    if (isOver || takesOneMessage() || call().isReady()) {
       onReady();
     }
+  }
+
+  private boolean takesOneMessage() {
+    return target.method().getType().clientSendsOneMessage();
+  }
+
+  private void send(byte[] message) {
+    if (hasMessage && takesOneMessage()) {
+      throw wrongCount("several messages");
+    }
+    hasMessage = true;
+    memory.add(Math.max(0, message.length - partBytes)); // It may have been compressed.
+    partBytes = 0;
+    call().sendMessage(message);
+  }
+
+  private static StatusRuntimeException wrongCount(String found) {
+    return Status.INTERNAL
+        .withDescription("the request has " + found + " (expected: one)")
+        .asRuntimeException();
+  }
+
+  /** A client that streams may rest between its messages. */
+  @Override
+  public void onStall() {
+    guarded(
+        () -> {
+          if (takesOneMessage() || (unconsumed == 0 && memory.isCounted())) {
+            throw HttpRefusal.of(
+                408, Status.DEADLINE_EXCEEDED, "the body arrives too slowly (expected: its end)");
+          }
+        });
   }
 
   @Override
   public void onEnd() {
     guarded(
         () -> {
-          client.readEnd(call()::sendMessage);
+          client.readEnd(this::send);
+          if (!hasMessage && takesOneMessage()) {
+            throw wrongCount("no message");
+          }
           call().halfClose();
         });
   }
@@ -165,7 +246,7 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
   @Override
   public void onCancel() {
     if (!isOver) {
-      isOver = true;
+      finish();
       call().cancel("the client has gone", null);
     }
   }
@@ -180,6 +261,9 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
 
   @Override
   public void onReady() {
+    if (!takesOneMessage()) {
+      memory.keep(partBytes); // Complete messages have left. A single one stays, for retries.
+    }
     int bytes = unconsumed;
     unconsumed = 0;
     exchange.consumed(bytes);

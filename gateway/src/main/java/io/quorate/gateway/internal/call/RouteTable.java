@@ -16,10 +16,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Which request goes to which method. Immutable: a change makes a new one. */
 public final class RouteTable {
+  /** The name of a route for all services that have none of their own. */
+  public static final String ANY_SERVICE = "*";
+
+  /** Nothing that a server could decode or shorten into the path of another service. */
+  private static final Pattern GRPC_PATH = Pattern.compile("/(\\w[\\w.-]*)/\\w[\\w.-]*");
+
   private final Map<String, Target> methods;
   private final Map<String, Backend> services;
   private final Set<String> unknown;
@@ -61,7 +69,7 @@ public final class RouteTable {
       services.put(service.getFullName(), backend);
       for (MethodDescriptor method : service.getMethods()) {
         String name = service.getFullName() + "/" + method.getName();
-        Target target = Target.of(backend, name, type(method));
+        Target target = Target.of(backend, name, type(method), name);
         methods.put("/" + name, target);
         rules(method).forEach(rule -> add(rule, target, method));
       }
@@ -74,6 +82,13 @@ public final class RouteTable {
         }
         add(rule, requireNonNull(methods.get(path(method))), method);
       }
+      return this;
+    }
+
+    /** Adds a service for clients of gRPC and gRPC-Web alone. */
+    public Builder addPassedThrough(String service, Backend backend) {
+      lines.add("gRPC   /" + service + "/*");
+      services.put(service, backend);
       return this;
     }
 
@@ -152,14 +167,24 @@ public final class RouteTable {
   /** The method that gRPC names by this path. */
   @Nullable Target method(String path) {
     Target known = methods.get(path);
-    int slash = path.lastIndexOf('/');
-    if (known != null || slash < 2) {
+    if (known != null) {
       return known;
     }
-    String service = path.substring(1, slash);
     // A newer server may have methods that its descriptor did not have.
+    Matcher parts = GRPC_PATH.matcher(path);
+    if (!parts.matches()) {
+      return null;
+    }
+    String service = parts.group(1);
+    // Some servers ignore case: another spelling must not avoid the guards of a service.
+    if (!services.containsKey(service)
+        && services.keySet().stream().noneMatch(service::equalsIgnoreCase)) {
+      service = ANY_SERVICE;
+    }
     Backend backend = services.get(service);
-    return backend == null ? null : Target.of(backend, path.substring(1), MethodType.UNKNOWN);
+    return backend == null
+        ? null
+        : Target.of(backend, path.substring(1), MethodType.UNKNOWN, service + "/?");
   }
 
   PathMatcher.Result<JsonRule> match(String method, String path) {

@@ -1,6 +1,9 @@
 package io.quorate.gateway.internal.call;
 
-import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** How the messages of a stream follow each other in a response. */
 enum StreamForm {
@@ -11,7 +14,12 @@ enum StreamForm {
   LINES("application/x-ndjson", "", "", "", "\n", ""),
 
   /** Server-sent events, which browsers read by themselves. */
-  EVENTS("text/event-stream", "", "data: ", "", "\n\n", "");
+  EVENTS("text/event-stream", "", "data: ", "", "\n\n", ""),
+
+  /** The data of each {@code google.api.HttpBody}, as it is. The first one says its type. */
+  RAW("application/octet-stream", "", "", "", "", "");
+
+  private static final Pattern WEIGHT = Pattern.compile(";\\s*q=([01](?:\\.\\d{0,3})?)");
 
   final String contentType;
   final String start;
@@ -30,13 +38,28 @@ enum StreamForm {
     this.end = end;
   }
 
-  /** The form that a client accepts; an array if it does not say. */
-  static StreamForm accepted(@Nullable CharSequence accept) {
-    String types = accept == null ? "" : accept.toString();
-    if (types.contains(EVENTS.contentType)) {
-      return EVENTS;
+  /**
+   * The form with the highest weight (RFC 9110 §12.5.1); of equal ones that which is easiest to
+   * read while it arrives. An array if the client names none.
+   */
+  static StreamForm accepted(List<CharSequence> accept) {
+    List<String> ranges = List.of(String.join(",", accept).toLowerCase(Locale.ROOT).split(","));
+    StreamForm best = ARRAY;
+    double highest = 0;
+    for (StreamForm form : List.of(EVENTS, LINES, ARRAY)) {
+      for (String range : ranges) {
+        if (range.split(";", 2)[0].strip().equals(form.contentType) && weight(range) > highest) {
+          best = form;
+          highest = weight(range);
+        }
+      }
     }
-    return types.contains(LINES.contentType) ? LINES : ARRAY;
+    return best;
+  }
+
+  private static double weight(String range) {
+    Matcher weight = WEIGHT.matcher(range);
+    return weight.find() ? Double.parseDouble(weight.group(1)) : 1;
   }
 
   /** The last message of a stream that has failed. */

@@ -1,5 +1,6 @@
 package io.quorate.gateway.internal.config;
 
+import com.google.api.HttpRule;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.grpc.StatusException;
 import io.quorate.gateway.internal.call.Backend;
@@ -52,8 +53,9 @@ final class Descriptors {
           route.descriptors().isPresent()
               ? DescriptorFiles.ofSet(upstreams.configured(etcd, place)).service(route.name())
               : ReflectionClient.service(backend.channel(), route.name());
-      // Its own rules may be wrong.
-      var unused = new RouteTable.Builder(JsonSettings.defaults()).add(now, backend, List.of());
+      // Its own rules may be wrong, or it lacks what the route's rules have used so far.
+      List<HttpRule> rules = known.containsKey(key) ? route.rules() : List.of();
+      var unused = new RouteTable.Builder(JsonSettings.defaults()).add(now, backend, rules);
       known.put(key, now);
       failing.remove(key);
     } catch (IOException | StatusException | IllegalArgumentException e) {

@@ -2,9 +2,12 @@ package io.quorate.gateway.internal.config;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.gateway.internal.docs.DocsPages;
+import io.quorate.gateway.internal.edge.Cors;
 import io.quorate.gateway.internal.edge.Edge;
 import io.quorate.gateway.internal.edge.Proxies;
 import io.quorate.gateway.internal.http.HttpLimits;
+import io.quorate.gateway.internal.http.Identity;
 import io.quorate.gateway.internal.http.TlsFiles;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +19,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What a file says about the side of the clients. */
 final class EdgeFields {
@@ -43,16 +47,11 @@ final class EdgeFields {
             .orElseGet(HttpLimits::defaults),
         cors == null
             ? Set.of()
-            : cors.items().stream().map(YamlValue::text).collect(Collectors.toSet()),
-        Optional.ofNullable(fields.get("docs")).map(each -> each.parse(EdgeFields::path)),
+            : cors.items().stream()
+                .map(each -> each.parse(Cors::origin))
+                .collect(Collectors.toSet()),
+        Optional.ofNullable(fields.get("docs")).map(each -> each.parse(DocsPages::path)),
         Optional.ofNullable(fields.get("proxies")).map(EdgeFields::proxies));
-  }
-
-  private static String path(String text) {
-    if (!text.matches("(/[\\w.-]+)+")) {
-      throw new IllegalArgumentException("\"%s\" (expected: a path such as /docs)".formatted(text));
-    }
-    return text;
   }
 
   /** A port, which all interfaces have then, or an address and a port. */
@@ -71,10 +70,14 @@ final class EdgeFields {
 
   private static TlsFiles tls(YamlValue value) {
     Map<String, YamlValue> fields = value.fields("certificates", "key", "clients");
-    return new TlsFiles(
-        value.required(fields, "certificates").path(),
-        value.required(fields, "key").path(),
-        Optional.ofNullable(fields.get("clients")).map(YamlValue::path));
+    YamlValue certificates = value.required(fields, "certificates");
+    YamlValue key = value.required(fields, "key");
+    Optional<YamlValue> clients = Optional.ofNullable(fields.get("clients"));
+    // Read here too, so that a file that cannot be used is named with its line.
+    Stream.concat(Stream.of(certificates), clients.stream())
+        .forEach(each -> each.parse(text -> Identity.certificates(each.path())));
+    var unused = key.parse(text -> Identity.read(certificates.path(), key.path()));
+    return new TlsFiles(certificates.path(), key.path(), clients.map(YamlValue::path));
   }
 
   private static Proxies.Config proxies(YamlValue value) {
@@ -89,18 +92,29 @@ final class EdgeFields {
   }
 
   private static HttpLimits limits(YamlValue value) {
-    Map<String, YamlValue> fields = value.fields("message", "headers", "streams", "idle");
+    Map<String, YamlValue> fields = value.fields("message", "headers", "streams", "idle", "memory");
     HttpLimits limits = HttpLimits.defaults();
     YamlValue message = fields.get("message");
     YamlValue headers = fields.get("headers");
     YamlValue streams = fields.get("streams");
     YamlValue idle = fields.get("idle");
+    YamlValue memory = fields.get("memory");
+    int messageBytes =
+        message == null ? limits.messageBytes() : message.parse(text -> bytes(text, 1 << 30));
+    long memoryBytes =
+        memory == null
+            ? Math.max(limits.memoryBytes(), messageBytes)
+            : memory.parse(text -> bytes(text, 1 << 30));
+    if (memory != null && memoryBytes < messageBytes) {
+      throw memory.wrong("room for the largest message");
+    }
     return new HttpLimits(
         headers == null ? limits.headerBytes() : headers.parse(text -> bytes(text, 1 << 20)),
         streams == null ? limits.streams() : streams.parse(EdgeFields::streams),
         limits.windowBytes(),
         idle == null ? limits.idle() : idle.parse(EdgeFields::time),
-        message == null ? limits.messageBytes() : message.parse(text -> bytes(text, 1 << 30)));
+        messageBytes,
+        memoryBytes);
   }
 
   private static int bytes(String text, int most) {

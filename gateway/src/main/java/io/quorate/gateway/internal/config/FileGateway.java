@@ -4,6 +4,7 @@ import io.grpc.ClientInterceptor;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.quorate.gateway.GatewayConfigException;
+import io.quorate.gateway.internal.call.RequestMemory;
 import io.quorate.gateway.internal.edge.Edge;
 import io.quorate.gateway.internal.edge.RequestMeters;
 import io.quorate.gateway.internal.edge.StatusPages;
@@ -21,7 +22,11 @@ public final class FileGateway implements AutoCloseable {
   private final RequestMeters meters;
   private final LiveRoutes routes;
   private final HttpServer server;
-  private volatile Exchange.Handler handler;
+  private final RequestMemory memory;
+  private volatile @Nullable Serving serving;
+
+  /** What answers the requests of one revision. */
+  private record Serving(LiveRoutes.Revision revision, Exchange.Handler handler) {}
 
   private FileGateway(
       GatewayFile file, @Nullable StatusPages status, MeterRegistry registry, LiveRoutes routes)
@@ -30,8 +35,21 @@ public final class FileGateway implements AutoCloseable {
     this.status = status;
     this.meters = new RequestMeters(registry);
     this.routes = routes;
-    this.handler = edge.handler(routes, meters);
-    this.server = edge.start(exchange -> handler.handle(exchange));
+    this.memory = new RequestMemory(edge.limits().memoryBytes());
+    this.server = edge.start(this::handle);
+    if (status != null) {
+      status.serving(true);
+    }
+  }
+
+  private Exchange.Listener handle(Exchange exchange) {
+    LiveRoutes.Revision revision = routes.revision();
+    Serving now = serving;
+    if (now == null || now.revision.number() != revision.number()) {
+      now = new Serving(revision, revision.edge().handler(revision.table(), meters, memory));
+      serving = now;
+    }
+    return now.handler.handle(exchange);
   }
 
   /**
@@ -81,11 +99,13 @@ public final class FileGateway implements AutoCloseable {
           path + ": listen, status, tls or limits have changed (expected: a restart for these)");
     }
     routes.change(file);
-    handler = file.edge().handler(routes, meters);
   }
 
   @Override
   public void close() {
+    if (status != null) {
+      status.serving(false);
+    }
     server.drain();
     routes.close(); // Its connections are on the threads of the server.
     server.close();

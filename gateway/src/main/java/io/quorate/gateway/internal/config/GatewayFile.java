@@ -3,14 +3,20 @@ package io.quorate.gateway.internal.config;
 import com.google.api.CustomHttpPattern;
 import com.google.api.HttpRule;
 import io.quorate.gateway.internal.call.Canary;
+import io.quorate.gateway.internal.call.HeaderRules;
+import io.quorate.gateway.internal.call.RouteTable;
 import io.quorate.gateway.internal.edge.Edge;
 import io.quorate.gateway.internal.guard.Callers;
+import io.quorate.gateway.internal.path.PathTemplate;
 import io.quorate.resilience.PolicyConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +30,16 @@ public record GatewayFile(Edge edge, List<String> etcd, List<ServiceRoute> servi
   private static final String[] FIELDS = with(EdgeFields.NAMES, "callers", "etcd", "services");
 
   private static final String[] SERVICE_FIELDS =
-      with(GuardFields.NAMES, "name", "to", "canary", "descriptors", "policy", "http");
+      with(
+          GuardFields.NAMES,
+          "name",
+          "to",
+          "canary",
+          "descriptors",
+          "policy",
+          "http",
+          "headers",
+          "tls");
 
   private static final String[] CANARY_FIELDS = {"to", "percent", "by", "header"};
 
@@ -46,8 +61,16 @@ public record GatewayFile(Edge edge, List<String> etcd, List<ServiceRoute> servi
     if (services == null) {
       throw root.problem("no services", "services: a list");
     }
+    Set<String> names = new HashSet<>();
     for (YamlValue service : services.items()) {
       Map<String, YamlValue> parts = service.fields(SERVICE_FIELDS);
+      YamlValue name = service.required(parts, "name");
+      if (!names.add(name.text())) {
+        throw name.wrong("each service once");
+      }
+      if (!name.text().matches("\\*|\\w[\\w.-]*")) {
+        throw name.wrong("a service with its package, such as shop.Orders, or \"*\"");
+      }
       requireRegistry(parts.get("to"), etcd);
       requireRegistry(parts.get("descriptors"), etcd);
       if (parts.containsKey("canary")) {
@@ -82,11 +105,23 @@ public record GatewayFile(Edge edge, List<String> etcd, List<ServiceRoute> servi
       http.items().forEach(each -> rules.add(rule(each)));
     }
     String name = value.required(fields, "name").text();
+    YamlValue descriptors = fields.get("descriptors");
+    boolean isAny = name.equals(RouteTable.ANY_SERVICE);
+    boolean isTranscoded = descriptors == null ? !isAny : !descriptors.text().equals("none");
+    if (isAny && isTranscoded) {
+      throw value.problem("descriptors for \"*\"", "the name of their service");
+    }
+    if (http != null && !isTranscoded) {
+      throw http.problem("rules without descriptors", "a named service with descriptors");
+    }
     return new ServiceRoute(
         name,
         value.required(fields, "to").text(),
-        Optional.ofNullable(fields.get("descriptors")).map(GatewayFile::descriptors),
+        Optional.ofNullable(descriptors).filter(each -> isTranscoded).map(GatewayFile::descriptors),
+        isTranscoded,
         Optional.ofNullable(fields.get("policy")).map(each -> each.parse(PolicyConfig::parse)),
+        Optional.ofNullable(fields.get("tls")).map(UpstreamTls::read),
+        Optional.ofNullable(fields.get("headers")).map(GatewayFile::headers),
         Optional.ofNullable(fields.get("canary")).map(GatewayFile::canary),
         GuardFields.rules(name, fields, callers),
         List.copyOf(rules),
@@ -103,6 +138,27 @@ public record GatewayFile(Edge edge, List<String> etcd, List<ServiceRoute> servi
     return value.text();
   }
 
+  private static HeaderRules headers(YamlValue value) {
+    Map<String, YamlValue> fields = value.fields("request", "response");
+    return new HeaderRules(change(fields.get("request")), change(fields.get("response")));
+  }
+
+  private static HeaderRules.Change change(@Nullable YamlValue value) {
+    if (value == null) {
+      return HeaderRules.Change.NONE;
+    }
+    Map<String, YamlValue> fields = value.fields("set", "remove");
+    YamlValue set = fields.get("set");
+    YamlValue remove = fields.get("remove");
+    return new HeaderRules.Change(
+        set == null ? Map.of() : set.entries(HeaderRules::key, HeaderRules::value),
+        remove == null
+            ? Set.of()
+            : remove.items().stream()
+                .map(each -> each.parse(HeaderRules::key))
+                .collect(Collectors.toSet()));
+  }
+
   private static ServiceRoute.Next canary(YamlValue value) {
     Map<String, YamlValue> fields = value.fields(CANARY_FIELDS);
     YamlValue percent = fields.get("percent");
@@ -114,7 +170,7 @@ public record GatewayFile(Edge edge, List<String> etcd, List<ServiceRoute> servi
         value.required(fields, "to").text(),
         new Canary(
             percent == null ? 0 : percent.parse(Canary::millionths),
-            Optional.ofNullable(fields.get("by")).map(each -> each.parse(Canary::header)),
+            Optional.ofNullable(fields.get("by")).map(each -> each.parse(HeaderRules::key)),
             Optional.ofNullable(header).map(each -> each.parse(Canary.Match::parse))));
   }
 
@@ -129,7 +185,7 @@ public record GatewayFile(Edge edge, List<String> etcd, List<ServiceRoute> servi
       YamlValue path = fields.get(method);
       if (path != null) {
         paths++;
-        rule.setField(HttpRule.getDescriptor().findFieldByName(method), path.text());
+        rule.setField(HttpRule.getDescriptor().findFieldByName(method), template(path));
       }
     }
     YamlValue custom = fields.get("custom");
@@ -139,7 +195,7 @@ public record GatewayFile(Edge edge, List<String> etcd, List<ServiceRoute> servi
       rule.setCustom(
           CustomHttpPattern.newBuilder()
               .setKind(custom.required(parts, "kind").text())
-              .setPath(custom.required(parts, "path").text()));
+              .setPath(template(custom.required(parts, "path"))));
     }
     if (paths != 1) {
       throw value.problem(paths + " paths", "one of get, put, post, delete, patch, custom");
@@ -149,5 +205,11 @@ public record GatewayFile(Edge edge, List<String> etcd, List<ServiceRoute> servi
     return rule.setBody(body == null ? "" : body.text())
         .setResponseBody(responseBody == null ? "" : responseBody.text())
         .build();
+  }
+
+  /** Checked here: the descriptor that it is for may not be known yet. */
+  private static String template(YamlValue path) {
+    var unused = path.parse(PathTemplate::parse);
+    return path.text();
   }
 }

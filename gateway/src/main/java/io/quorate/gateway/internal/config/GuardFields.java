@@ -32,7 +32,9 @@ final class GuardFields {
       }
     }
     return new Callers(
-        Optional.ofNullable(fields.get("tokens")).map(GuardFields::issuer), Map.copyOf(names));
+        true,
+        Optional.ofNullable(fields.get("tokens")).map(GuardFields::issuer),
+        Map.copyOf(names));
   }
 
   private static String sha256(String text) {

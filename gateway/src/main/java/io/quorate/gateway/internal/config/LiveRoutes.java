@@ -2,9 +2,7 @@ package io.quorate.gateway.internal.config;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
-import com.google.protobuf.util.JsonFormat;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
@@ -16,6 +14,8 @@ import io.quorate.gateway.internal.call.Backend;
 import io.quorate.gateway.internal.call.RouteTable;
 import io.quorate.gateway.internal.call.SplitChannel;
 import io.quorate.gateway.internal.config.Upstreams.Way;
+import io.quorate.gateway.internal.edge.Edge;
+import io.quorate.gateway.internal.guard.Guard;
 import io.quorate.gateway.internal.guard.Guards;
 import io.quorate.gateway.internal.json.JsonSettings;
 import java.time.Duration;
@@ -29,6 +29,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +46,9 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
 
   private static final Duration ASK_AGAIN = Duration.ofSeconds(30);
 
+  /** All that one request sees of the file. */
+  record Revision(long number, Edge edge, RouteTable table) {}
+
   private final List<ClientInterceptor> filters;
 
   /** How often it is asked whether descriptors have changed. */
@@ -51,7 +56,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
 
   private final Timers timers = Timers.system("quorate-gateway");
   private final ReentrantLock lock = new ReentrantLock();
-  private volatile RouteTable table = new RouteTable.Builder(JsonSettings.defaults()).build();
+  private volatile @Nullable Revision revision;
 
   // What follows is guarded by the lock.
   private final Upstreams upstreams;
@@ -84,7 +89,12 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
 
   @Override
   public RouteTable get() {
-    return table;
+    return revision().table;
+  }
+
+  /** There is one after the first {@link #change}. */
+  Revision revision() {
+    return requireNonNull(revision, "revision");
   }
 
   /**
@@ -115,41 +125,30 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     Map<ServiceRoute, ServiceDescriptor> known = new HashMap<>();
     for (ServiceRoute route : file.services()) {
       Channel channel = open(route, route.target(), file, ways);
-      Channel split =
-          route
-              .next()
-              .<Channel>map(
-                  next ->
-                      new SplitChannel(
-                          route.name(),
-                          next.canary(),
-                          channel,
-                          open(route, next.target(), file, ways)))
-              .orElse(channel);
-      Backend backend =
-          new Backend(
-              ClientInterceptors.interceptForward(split, filters),
-              checked(route, () -> guards.of(route.guard())));
-      backends.put(route, backend);
-      checked(
-              route,
-              () ->
-                  Optional.ofNullable(
-                      descriptors.of(
-                          route, file.etcd(), new Backend(channel, backend.guard()), unknown)))
-          .ifPresent(descriptor -> known.put(route, descriptor));
+      Guard guard = checked(route, () -> guards.of(route.guard()));
+      backends.put(route, new Backend(filtered(route, channel, file, ways), guard));
+      if (route.isTranscoded()) {
+        Backend direct = new Backend(channel, guard);
+        checked(
+                route,
+                () -> Optional.ofNullable(descriptors.of(route, file.etcd(), direct, unknown)))
+            .ifPresent(descriptor -> known.put(route, descriptor));
+      }
     }
-    RouteTable.Builder routes = new RouteTable.Builder(settings(known));
+    RouteTable.Builder routes = new RouteTable.Builder(JsonSettings.of(known.values()));
     for (ServiceRoute route : file.services()) {
       Backend backend = requireNonNull(backends.get(route));
       ServiceDescriptor descriptor = known.get(route);
-      if (descriptor == null) {
+      if (!route.isTranscoded()) {
+        routes.addPassedThrough(route.name(), backend);
+      } else if (descriptor == null) {
         routes.addUnknown(route.name(), backend, unknown.getOrDefault(route.name(), ""));
       } else {
         checked(route, () -> routes.add(descriptor, backend, route.rules()));
       }
     }
-    table = routes.build();
+    revision =
+        new Revision(revision == null ? 1 : revision().number + 1, file.edge(), routes.build());
     changes = number;
     used = Set.copyOf(ways);
     upstreams.keep(used);
@@ -159,6 +158,23 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     } else {
       askLater(file, pause(attempt), attempt + 1);
     }
+  }
+
+  /** A call passes the rules for headers, then the filters, then the choice of a version. */
+  private Channel filtered(ServiceRoute route, Channel present, GatewayFile file, Set<Way> ways) {
+    Channel split =
+        route
+            .next()
+            .<Channel>map(
+                next ->
+                    new SplitChannel(
+                        route.name(),
+                        next.canary(),
+                        present,
+                        open(route, next.target(), file, ways)))
+            .orElse(present);
+    return ClientInterceptors.interceptForward(
+        split, Stream.concat(route.headers().stream(), filters.stream()).toList());
   }
 
   private static Duration pause(int attempt) {
@@ -173,7 +189,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   }
 
   private Channel open(ServiceRoute route, String target, GatewayFile file, Set<Way> ways) {
-    Way way = Way.of(target, route, file);
+    Way way = checked(route, () -> Way.of(target, route, file));
     ways.add(way);
     return checked(route, () -> upstreams.channel(way));
   }
@@ -190,21 +206,6 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     } finally {
       lock.unlock();
     }
-  }
-
-  private static JsonSettings settings(Map<ServiceRoute, ServiceDescriptor> known) {
-    JsonFormat.TypeRegistry.Builder types = JsonFormat.TypeRegistry.newBuilder();
-    for (FileDescriptor file :
-        known.values().stream().map(ServiceDescriptor::getFile).collect(Collectors.toSet())) {
-      types.add(file.getMessageTypes());
-    }
-    JsonSettings defaults = JsonSettings.defaults();
-    return new JsonSettings(
-        types.build(),
-        defaults.ignoresUnknown(),
-        defaults.ignoredParameters(),
-        defaults.writesDefaults(),
-        defaults.usesProtoNames());
   }
 
   private static <T> T checked(ServiceRoute route, Supplier<T> step) {

@@ -11,6 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.quorate.gateway.internal.call.Backend;
+import io.quorate.gateway.internal.call.ClientDeadline;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +34,8 @@ final class LoopChannels extends Channel {
    */
   LoopChannels(Function<Optional<EventLoop>, ManagedChannel> open) {
     this.open = open;
+    // At once, so that a wrong target is refused before a call needs it.
+    channels.put(Optional.empty(), open.apply(Optional.empty()));
   }
 
   int inFlight() {
@@ -59,7 +62,8 @@ final class LoopChannels extends Channel {
   @Override
   public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
     ManagedChannel channel = on(Optional.ofNullable(options.getOption(Backend.EVENT_LOOP)));
-    return new SimpleForwardingClientCall<>(channel.newCall(method, options)) {
+    return new SimpleForwardingClientCall<>(
+        channel.newCall(method, ClientDeadline.hidden(options))) {
       @Override
       public void start(Listener<A> listener, Metadata headers) {
         inFlight.incrementAndGet();

@@ -2,12 +2,16 @@ package io.quorate.gateway.internal.config;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.ClientCalls;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,6 +21,10 @@ import java.util.concurrent.TimeUnit;
 /** Asks servers for the descriptor of their service, by gRPC's reflection. */
 final class ReflectionClient {
   private static final int SECONDS_MAX = 5;
+
+  /** Many servers know only this earlier name. The messages are the same. */
+  private static final String V1_ALPHA =
+      "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo";
 
   private ReflectionClient() {}
 
@@ -28,10 +36,25 @@ final class ReflectionClient {
    */
   static ServiceDescriptor service(Channel channel, String name)
       throws StatusException, InterruptedException {
+    var method = ServerReflectionGrpc.getServerReflectionInfoMethod();
+    try {
+      return service(channel, method, name);
+    } catch (StatusException e) {
+      if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw e;
+      }
+      return service(channel, method.toBuilder().setFullMethodName(V1_ALPHA).build(), name);
+    }
+  }
+
+  private static ServiceDescriptor service(
+      Channel channel,
+      MethodDescriptor<ServerReflectionRequest, ServerReflectionResponse> method,
+      String name)
+      throws StatusException, InterruptedException {
     BlockingClientCall<ServerReflectionRequest, ServerReflectionResponse> call =
-        ServerReflectionGrpc.newBlockingV2Stub(channel)
-            .withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS)
-            .serverReflectionInfo();
+        ClientCalls.blockingBidiStreamingCall(
+            channel, method, CallOptions.DEFAULT.withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS));
     try {
       Map<String, ByteString> files = new LinkedHashMap<>();
       add(ask(call, ServerReflectionRequest.newBuilder().setFileContainingSymbol(name)), files);

@@ -2,6 +2,7 @@ package io.quorate.gateway.internal.config;
 
 import com.google.api.HttpRule;
 import io.quorate.gateway.internal.call.Canary;
+import io.quorate.gateway.internal.call.HeaderRules;
 import io.quorate.gateway.internal.guard.GuardRules;
 import io.quorate.resilience.PolicyConfig;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param target as gRPC names it, such as {@code dns:///orders:8080} or {@code registry:///orders}
  * @param descriptors a file that {@code protoc --descriptor_set_out} has written, or {@code
  *     registry:///CONFIGURATION/ENTRY}, which holds one; else the servers are asked by reflection
+ * @param isTranscoded false if it needs no descriptors, since its clients speak gRPC or gRPC-Web
  * @param policy for the calls to this target
  * @param next its new version, which gets some of the calls
  * @param guard which calls are made
@@ -23,7 +25,10 @@ record ServiceRoute(
     String name,
     String target,
     Optional<String> descriptors,
+    boolean isTranscoded,
     Optional<PolicyConfig> policy,
+    Optional<UpstreamTls> tls,
+    Optional<HeaderRules> headers,
     Optional<Next> next,
     GuardRules guard,
     List<HttpRule> rules,

@@ -1,12 +1,12 @@
 package io.quorate.gateway.internal.config;
 
 import io.grpc.Channel;
-import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.EventLoop;
 import io.quorate.core.time.Timers;
+import io.quorate.gateway.internal.call.ClientDeadline;
 import io.quorate.gateway.internal.http.Sockets;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Registry;
@@ -36,12 +36,18 @@ final class Upstreams implements AutoCloseable {
    *
    * @param messageBytes the largest answer
    */
-  record Way(String target, Optional<PolicyConfig> policy, List<String> etcd, int messageBytes) {
+  record Way(
+      String target,
+      Optional<PolicyConfig> policy,
+      Optional<UpstreamTls.Loaded> tls,
+      List<String> etcd,
+      int messageBytes) {
     static Way of(String target, ServiceRoute route, GatewayFile file) {
       boolean usesRegistry = target.startsWith(GatewayFile.REGISTRY);
       return new Way(
           target,
           route.policy(),
+          route.tls().map(UpstreamTls::load),
           usesRegistry ? file.etcd() : List.of(),
           file.edge().limits().messageBytes());
     }
@@ -50,7 +56,9 @@ final class Upstreams implements AutoCloseable {
   /** What a service can send ahead of a client that reads slowly. gRPC's own grows to 8 MiB. */
   private static final int WINDOW_BYTES = 256 << 10;
 
-  private static final Duration MOMENT = Duration.ofSeconds(1);
+  /** Longer than a call can wait for the keys of an issuer before it begins. */
+  private static final Duration MOMENT = Duration.ofSeconds(30);
+
   private static final int ANSWER_SECONDS = 5;
 
   private final Timers timers;
@@ -92,12 +100,17 @@ final class Upstreams implements AutoCloseable {
   private static ManagedChannel open(
       Way way, Optional<Policy> policy, @Nullable Registry registry, Optional<EventLoop> loop) {
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forTarget(way.target(), InsecureChannelCredentials.create())
+        way.tls()
+            .map(tls -> tls.channel(way.target()))
+            .orElseGet(() -> NettyChannelBuilder.forTarget(way.target()).usePlaintext())
+            .intercept(new ClientDeadline.Restoring())
             .flowControlWindow(WINDOW_BYTES)
             .maxInboundMessageSize(way.messageBytes());
     loop.ifPresent(each -> Sockets.connectOn(each, builder));
     if (registry != null) {
       builder.setNameResolverArg(RegistryNameResolverProvider.REGISTRY, registry);
+    } else {
+      builder.defaultLoadBalancingPolicy("round_robin");
     }
     return policy.map(each -> each.channel(builder)).orElseGet(builder::build);
   }

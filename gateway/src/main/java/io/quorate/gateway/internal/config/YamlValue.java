@@ -89,6 +89,22 @@ final class YamlValue {
     return fields;
   }
 
+  /** The entries of a mapping whose names are the user's. */
+  <K, V> Map<K, V> entries(Function<String, K> names, Function<String, V> values) {
+    if (!(node instanceof MappingNode mapping)) {
+      throw wrong("NAME: VALUE");
+    }
+    Map<K, V> entries = new LinkedHashMap<>();
+    for (NodeTuple each : mapping.getValue()) {
+      YamlValue key = new YamlValue(file, name, each.getKeyNode());
+      YamlValue value = new YamlValue(file, name + "." + key.text(), each.getValueNode());
+      if (entries.put(key.parse(names), value.parse(values)) != null) {
+        throw value.problem("is there twice", "once");
+      }
+    }
+    return entries;
+  }
+
   /** The elements of a list; one value is a list of one. */
   List<YamlValue> items() {
     if (!(node instanceof SequenceNode sequence)) {

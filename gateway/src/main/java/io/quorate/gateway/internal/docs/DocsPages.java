@@ -10,12 +10,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.function.Supplier;
 
 /** Serves the description of the routes, and a page to try them. */
 public final class DocsPages implements Exchange.Handler {
   private final String path;
-  private final Supplier<RouteTable> routes;
+  private final RouteTable routes;
   private final Exchange.Handler next;
   private final byte[] page;
 
@@ -24,7 +23,7 @@ public final class DocsPages implements Exchange.Handler {
    *
    * @param path of the page; the description is at {@code PATH/openapi.json}
    */
-  public DocsPages(String path, Supplier<RouteTable> routes, Exchange.Handler next) {
+  public DocsPages(String path, RouteTable routes, Exchange.Handler next) {
     this.path = path;
     this.routes = routes;
     this.next = next;
@@ -35,6 +34,18 @@ public final class DocsPages implements Exchange.Handler {
     }
   }
 
+  /**
+   * The path of the page.
+   *
+   * @throws IllegalArgumentException if it is none
+   */
+  public static String path(String text) {
+    if (!text.matches("(/[\\w.-]+)+")) {
+      throw new IllegalArgumentException("\"%s\" (expected: a path such as /docs)".formatted(text));
+    }
+    return text;
+  }
+
   @Override
   public Exchange.Listener handle(Exchange exchange) {
     String asked = String.valueOf(exchange.request().path());
@@ -42,13 +53,13 @@ public final class DocsPages implements Exchange.Handler {
         || !"GET".contentEquals(String.valueOf(exchange.request().method()))) {
       return next.handle(exchange);
     }
-    return switch (asked.substring(path.length())) {
+    return switch (asked.substring(path.length()).split("\\?", 2)[0]) {
       case "" -> answer(exchange, "text/html; charset=utf-8", page);
       case "/openapi.json" ->
           answer(
               exchange,
               "application/json",
-              OpenApi.describe(routes.get().bindings()).getBytes(StandardCharsets.UTF_8));
+              OpenApi.describe(routes.bindings()).getBytes(StandardCharsets.UTF_8));
       default -> next.handle(exchange);
     };
   }

@@ -8,18 +8,27 @@ import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.rpc.Status;
 import io.quorate.gateway.internal.call.HttpBinding;
+import io.quorate.gateway.internal.path.PathMatcher;
 import io.quorate.gateway.internal.path.PathTemplate;
 import io.quorate.gateway.internal.path.PathTemplate.Variable;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 
 /** Routes as <a href="https://spec.openapis.org/oas/v3.1.1.html">OpenAPI 3.1</a> describes them. */
 public final class OpenApi {
   /** Fields of messages in a message, which a query names with dots. */
   private static final int DEPTH_MAX = 3;
+
+  /** OpenAPI 3.1 has no place for others. */
+  private static final Set<String> METHODS =
+      Set.of("get", "put", "post", "delete", "options", "head", "patch", "trace");
+
+  /** How many rules each method has had: the id of an operation is unique. */
+  private final Map<String, Integer> rules = new HashMap<>();
 
   private final Schemas schemas = new Schemas();
   private final JsonObject paths = new JsonObject();
@@ -44,6 +53,13 @@ public final class OpenApi {
   }
 
   private void add(HttpBinding binding) {
+    String verb =
+        binding.verb().equals(PathMatcher.ANY_METHOD)
+            ? "post"
+            : binding.verb().toLowerCase(Locale.ROOT);
+    if (!METHODS.contains(verb)) {
+      return;
+    }
     JsonArray parameters = new JsonArray();
     String path = path(binding.path(), parameters);
     if (!binding.body().equals("*")) {
@@ -53,7 +69,8 @@ public final class OpenApi {
     }
     MethodDescriptor method = binding.method();
     JsonObject operation = new JsonObject();
-    operation.addProperty("operationId", method.getFullName());
+    int number = rules.merge(method.getFullName(), 1, Integer::sum);
+    operation.addProperty("operationId", method.getFullName() + (number == 1 ? "" : "." + number));
     JsonArray tags = new JsonArray();
     tags.add(method.getService().getFullName());
     operation.add("tags", tags);
@@ -65,7 +82,7 @@ public final class OpenApi {
     if (!paths.has(path)) {
       paths.add(path, new JsonObject());
     }
-    paths.getAsJsonObject(path).add(binding.verb().toLowerCase(Locale.ROOT), operation);
+    paths.getAsJsonObject(path).add(verb, operation);
   }
 
   /** A parameter of OpenAPI is one segment, so each wildcard of a variable becomes one. */
@@ -126,7 +143,8 @@ public final class OpenApi {
     JsonObject schema =
         field.equals("*") ? schemas.of(input) : schemas.of(input.findFieldByName(field));
     JsonObject body = new JsonObject();
-    body.add("content", content(method.isClientStreaming() ? list(schema) : schema, List.of()));
+    body.add(
+        "content", content(schema, method.isClientStreaming(), List.of("application/x-ndjson")));
     return body;
   }
 
@@ -136,12 +154,19 @@ public final class OpenApi {
     return list;
   }
 
-  private static JsonObject content(JsonObject json, List<String> others) {
+  /** The forms of a body; a stream has {@code others} besides an array. */
+  private static JsonObject content(JsonObject schema, boolean isStream, List<String> others) {
     JsonObject content = new JsonObject();
     JsonObject media = new JsonObject();
-    media.add("schema", json);
+    if (Schemas.isRaw(schema)) {
+      content.add("*/*", media);
+      return content;
+    }
+    media.add("schema", isStream ? list(schema) : schema);
     content.add("application/json", media);
-    others.forEach(type -> content.add(type, new JsonObject()));
+    if (isStream) {
+      others.forEach(type -> content.add(type, new JsonObject()));
+    }
     return content;
   }
 
@@ -149,15 +174,13 @@ public final class OpenApi {
     Descriptor output = method.getOutputType();
     JsonObject schema =
         field.isEmpty() ? schemas.of(output) : schemas.of(output.findFieldByName(field));
-    List<String> others = new ArrayList<>();
-    if (method.isServerStreaming()) {
-      schema = list(schema);
-      others.addAll(List.of("application/x-ndjson", "text/event-stream"));
-    }
+    List<String> others = List.of("application/x-ndjson", "text/event-stream");
     JsonObject responses = new JsonObject();
-    responses.add("200", response("The answer", content(schema, others)));
     responses.add(
-        "default", response("An error", content(schemas.of(Status.getDescriptor()), List.of())));
+        "200", response("The answer", content(schema, method.isServerStreaming(), others)));
+    responses.add(
+        "default",
+        response("An error", content(schemas.of(Status.getDescriptor()), false, List.of())));
     return responses;
   }
 

@@ -104,6 +104,11 @@ final class Schemas {
     return reference(kind.getFullName());
   }
 
+  /** Whether a body of this schema is sent as it is, and not as JSON. */
+  static boolean isRaw(JsonObject schema) {
+    return schema.equals(reference("google.api.HttpBody"));
+  }
+
   private static JsonObject reference(String name) {
     JsonObject reference = new JsonObject();
     reference.addProperty("$ref", "#/components/schemas/" + name);

@@ -3,7 +3,9 @@ package io.quorate.gateway.internal.edge;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.quorate.gateway.internal.http.Exchange;
+import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets pages of other origins call the gateway, as the <a
@@ -16,8 +18,8 @@ public final class Cors implements Exchange.Handler {
 
   private static final String DAY_SECONDS = "86400";
 
-  /** What scripts of gRPC-Web read, besides the headers that every script may read. */
-  private static final String READABLE = "grpc-status,grpc-message,grpc-status-details-bin";
+  /** What scripts of gRPC-Web read by name, and all others. */
+  private static final String READABLE = "grpc-status,grpc-message,grpc-status-details-bin,*";
 
   private final Set<String> origins;
   private final Exchange.Handler next;
@@ -32,14 +34,30 @@ public final class Cors implements Exchange.Handler {
     this.next = next;
   }
 
+  /**
+   * An origin as browsers send it.
+   *
+   * @throws IllegalArgumentException if no browser would
+   */
+  public static String origin(String text) {
+    String lower = text.toLowerCase(Locale.ROOT);
+    if (!lower.matches("\\*|[a-z][a-z0-9+.-]*://[\\w.:\\[\\]-]+")) {
+      throw new IllegalArgumentException(
+          "\"%s\" (expected: an origin without a path, such as https://shop.example, or *)"
+              .formatted(text));
+    }
+    return lower;
+  }
+
   @Override
   public Exchange.Listener handle(Exchange exchange) {
-    CharSequence origin = exchange.request().get("origin");
-    if (origin == null || !(origins.contains(ANY) || origins.contains(origin.toString()))) {
-      return next.handle(exchange);
-    }
+    CharSequence sent = exchange.request().get("origin");
+    CharSequence origin =
+        sent != null && (origins.contains(ANY) || origins.contains(sent.toString())) ? sent : null;
     CharSequence method = exchange.request().get("access-control-request-method");
-    if (method != null && "OPTIONS".contentEquals(String.valueOf(exchange.request().method()))) {
+    if (origin != null
+        && method != null
+        && "OPTIONS".contentEquals(String.valueOf(exchange.request().method()))) {
       Http2Headers answer = allowed(new DefaultHttp2Headers().status("204"), origin);
       answer.set("access-control-allow-methods", method);
       CharSequence headers = exchange.request().get("access-control-request-headers");
@@ -59,10 +77,13 @@ public final class Cors implements Exchange.Handler {
         });
   }
 
-  private static Http2Headers allowed(Http2Headers headers, CharSequence origin) {
-    return headers
-        .set("access-control-allow-origin", origin)
-        .set("access-control-expose-headers", READABLE)
-        .add("vary", "origin");
+  private static Http2Headers allowed(Http2Headers headers, @Nullable CharSequence origin) {
+    if (origin != null) {
+      headers
+          .set("access-control-allow-origin", origin)
+          .set("access-control-expose-headers", READABLE);
+    }
+    // On all responses: else a cache serves one without these headers to a page that may call.
+    return headers.add("vary", "origin");
   }
 }

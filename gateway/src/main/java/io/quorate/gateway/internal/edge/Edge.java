@@ -2,6 +2,7 @@ package io.quorate.gateway.internal.edge;
 
 import io.quorate.core.time.Ticker;
 import io.quorate.gateway.internal.call.Dispatcher;
+import io.quorate.gateway.internal.call.RequestMemory;
 import io.quorate.gateway.internal.call.RouteTable;
 import io.quorate.gateway.internal.docs.DocsPages;
 import io.quorate.gateway.internal.http.Exchange;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /**
  * The side of the clients.
@@ -35,8 +35,8 @@ public record Edge(
     Optional<Proxies.Config> proxies) {
 
   /** What answers requests, behind all that stands before it. */
-  public Exchange.Handler handler(Supplier<RouteTable> routes, RequestMeters meters) {
-    Exchange.Handler handler = new Dispatcher(routes, limits.messageBytes());
+  public Exchange.Handler handler(RouteTable routes, RequestMeters meters, RequestMemory memory) {
+    Exchange.Handler handler = new Dispatcher(routes, limits.messageBytes(), memory);
     if (docs.isPresent()) {
       handler = new DocsPages(docs.get(), routes, handler);
     }

@@ -101,32 +101,32 @@ public final class Proxies implements Exchange.Handler {
     return client;
   }
 
-  /** The {@code for=} of each element. Text in quotes can hold anything. */
+  /**
+   * The {@code for=} of each element. Text in quotes can hold anything. It is read from the end,
+   * which the proxies have written: a quote that a client leaves open cannot hide that.
+   */
   private static List<String> forwarded(String text) {
     List<String> hops = new ArrayList<>();
-    StringBuilder pair = new StringBuilder();
     String hop = "";
     boolean isQuoted = false;
-    for (int i = 0; i <= text.length(); i++) {
-      char c = i < text.length() ? text.charAt(i) : ',';
-      boolean isEnd = i == text.length() || (!isQuoted && (c == ',' || c == ';'));
-      if (isEnd) {
-        String each = pair.toString().strip();
-        hop = each.toLowerCase(Locale.ROOT).startsWith("for=") ? each.substring(4) : hop;
-        pair.setLength(0);
+    int end = text.length();
+    for (int i = end - 1; i >= -1; i--) {
+      char c = i < 0 ? ',' : text.charAt(i);
+      if (c == '"') {
+        isQuoted = !isQuoted || (i > 0 && text.charAt(i - 1) == '\\');
+      } else if (!isQuoted && (c == ',' || c == ';')) {
+        String pair = text.substring(i + 1, end).strip();
+        end = i;
+        if (pair.toLowerCase(Locale.ROOT).startsWith("for=")) {
+          hop = pair.substring(4).replace("\"", "");
+        }
         if (c == ',') {
           hops.add(hop);
           hop = "";
         }
-      } else if (c == '"') {
-        isQuoted = !isQuoted;
-      } else if (isQuoted && c == '\\' && i + 1 < text.length()) {
-        pair.append(text.charAt(++i));
-      } else {
-        pair.append(c);
       }
     }
-    return hops;
+    return hops.reversed();
   }
 
   /** An address, perhaps with a port; proxies may also say that they do not know it. */

@@ -19,6 +19,7 @@ public final class StatusPages implements AutoCloseable {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
   private final HttpServer server;
+  private volatile boolean isServing;
 
   /**
    * Listens.
@@ -34,11 +35,26 @@ public final class StatusPages implements AutoCloseable {
     } catch (IOException e) {
       throw new IOException("status: " + address + ": " + e.getMessage(), e);
     }
-    server.createContext("/health", exchange -> answer(exchange, "text/plain", "ok\n"));
+    server.createContext("/health", this::health);
     server.createContext(
         "/metrics",
-        exchange -> answer(exchange, "text/plain; version=0.0.4; charset=utf-8", meters.scrape()));
+        exchange ->
+            answer(exchange, 200, "text/plain; version=0.0.4; charset=utf-8", meters.scrape()));
+    server.setExecutor(Thread::startVirtualThread);
     server.start();
+  }
+
+  /** Says whether the gateway takes new connections; at first it does not. */
+  public void serving(boolean value) {
+    isServing = value;
+  }
+
+  private void health(HttpExchange exchange) throws IOException {
+    if (isServing) {
+      answer(exchange, 200, "text/plain", "ok\n");
+    } else {
+      answer(exchange, 503, "text/plain", "not serving\n");
+    }
   }
 
   /** What is shown. */
@@ -51,10 +67,11 @@ public final class StatusPages implements AutoCloseable {
     return server.getAddress();
   }
 
-  private static void answer(HttpExchange exchange, String type, String text) throws IOException {
+  private static void answer(HttpExchange exchange, int status, String type, String text)
+      throws IOException {
     byte[] body = text.getBytes(UTF_8);
     exchange.getResponseHeaders().set("Content-Type", type);
-    exchange.sendResponseHeaders(200, body.length);
+    exchange.sendResponseHeaders(status, body.length);
     try (OutputStream out = exchange.getResponseBody()) {
       out.write(body);
     }

@@ -76,8 +76,9 @@ final class ServerTls {
 
   private SslContext read() throws IOException {
     try {
+      Identity own = Identity.read(files.certificates(), files.key());
       SslContextBuilder builder =
-          SslContextBuilder.forServer(files.certificates().toFile(), files.key().toFile())
+          SslContextBuilder.forServer(own.key(), own.chain())
               .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
               .applicationProtocolConfig(
                   new ApplicationProtocolConfig(
@@ -89,10 +90,13 @@ final class ServerTls {
       files
           .clients()
           .ifPresent(
-              issuers -> builder.trustManager(issuers.toFile()).clientAuth(ClientAuth.REQUIRE));
+              issuers ->
+                  builder
+                      .trustManager(Identity.certificates(issuers))
+                      .clientAuth(ClientAuth.REQUIRE));
       return builder.build();
     } catch (IllegalArgumentException | SSLException e) {
-      throw new IOException("tls: " + files.certificates() + ": " + e.getMessage(), e);
+      throw new IOException("tls: " + e.getMessage(), e);
     }
   }
 }

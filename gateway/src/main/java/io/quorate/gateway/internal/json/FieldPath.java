@@ -45,7 +45,7 @@ record FieldPath(List<FieldDescriptor> fields) {
     Descriptor in = message;
     for (String name : names.split("\\.", -1)) {
       FieldDescriptor field = in == null ? null : field(in, name);
-      if (field == null) {
+      if (field == null || fields.size() == JsonSettings.NESTING_MAX) {
         return Optional.empty();
       }
       fields.add(field);
@@ -56,7 +56,7 @@ record FieldPath(List<FieldDescriptor> fields) {
     return Optional.of(new FieldPath(List.copyOf(fields)));
   }
 
-  private static @Nullable FieldDescriptor field(Descriptor message, String name) {
+  static @Nullable FieldDescriptor field(Descriptor message, String name) {
     FieldDescriptor field = message.findFieldByName(name);
     if (field != null) {
       return field;

@@ -1,6 +1,11 @@
 package io.quorate.gateway.internal.json;
 
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.util.JsonFormat;
+import com.google.rpc.ErrorDetailsProto;
+import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -26,8 +31,23 @@ public record JsonSettings(
 
   /** The mapping as protobuf describes it; what is unknown is refused. */
   public static JsonSettings defaults() {
-    return new JsonSettings(
-        JsonFormat.TypeRegistry.getEmptyTypeRegistry(), false, Set.of(), false, false);
+    return of(List.of());
+  }
+
+  /** The same; an {@code Any} may hold what the files of these services know, or error details. */
+  public static JsonSettings of(Collection<ServiceDescriptor> services) {
+    JsonFormat.TypeRegistry.Builder types = JsonFormat.TypeRegistry.newBuilder();
+    types.add(ErrorDetailsProto.getDescriptor().getMessageTypes());
+    services.forEach(service -> add(service.getFile(), types));
+    return new JsonSettings(types.build(), false, Set.of(), false, false);
+  }
+
+  /** A registry finds a file, and all that it imports, through one of its messages. */
+  private static void add(FileDescriptor file, JsonFormat.TypeRegistry.Builder types) {
+    types.add(file.getMessageTypes());
+    if (file.getMessageTypes().isEmpty()) {
+      file.getDependencies().forEach(imported -> add(imported, types));
+    }
   }
 
   /** Copies. */
@@ -40,7 +60,8 @@ public record JsonSettings(
     return ignoresUnknown ? parser.ignoringUnknownFields() : parser;
   }
 
-  JsonFormat.Printer printer() {
+  /** Writes messages without spaces. */
+  public JsonFormat.Printer printer() {
     JsonFormat.Printer printer =
         JsonFormat.printer().usingTypeRegistry(types).omittingInsignificantWhitespace();
     if (writesDefaults) {

@@ -125,6 +125,9 @@ public final class JsonSplitter {
   }
 
   private void emit() {
+    if (isBlank) {
+      throw new InvalidRequestException("", "an element is missing (expected: a JSON array)");
+    }
     ByteString complete = value.toByteString();
     value.reset();
     isBlank = true;

@@ -11,8 +11,6 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +27,7 @@ public final class RequestReader {
   /** The body of a rule whose body is the message. */
   public static final String WHOLE_MESSAGE = "*";
 
-  private static final String HTTP_BODY = "google.api.HttpBody";
+  static final String HTTP_BODY = "google.api.HttpBody";
 
   private final Descriptor request;
   private final @Nullable FieldPath body;
@@ -104,7 +102,9 @@ public final class RequestReader {
           FieldPath path = requireNonNull(variables.get(name), name);
           put(message, path.fields(), value(path, text));
         });
-    readQuery(message, query);
+    if (!query.isEmpty()) {
+      readQuery(message, query);
+    }
     return message.buildPartial();
   }
 
@@ -118,14 +118,21 @@ public final class RequestReader {
             message,
             "{" + quoted(field.getJsonName()) + ":" + json(field.getName(), content) + "}");
       }
-    } else if (isWhole && request.getFullName().equals(HTTP_BODY)) {
+    } else if (isRaw()) {
       message.mergeFrom(httpBody(request, contentType, content));
     } else if (isWhole) {
       merge(message, json("", content));
     }
   }
 
-  private static boolean isHttpBody(FieldDescriptor field) {
+  /** Whether the body is a {@code google.api.HttpBody}, and so no JSON. */
+  public boolean isRaw() {
+    return body == null
+        ? isWhole && request.getFullName().equals(HTTP_BODY)
+        : isHttpBody(body.last());
+  }
+
+  static boolean isHttpBody(FieldDescriptor field) {
     return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
         && !field.isRepeated()
         && field.getMessageType().getFullName().equals(HTTP_BODY);
@@ -140,13 +147,10 @@ public final class RequestReader {
   }
 
   private static String json(String field, ByteString content) {
-    try {
-      String text =
-          StandardCharsets.UTF_8.newDecoder().decode(content.asReadOnlyByteBuffer()).toString();
-      return StrictJson.check(field, text);
-    } catch (CharacterCodingException e) {
+    if (!content.isValidUtf8()) {
       throw new InvalidRequestException(field, "is no text (expected: JSON in UTF-8)");
     }
+    return StrictJson.check(field, content.toStringUtf8());
   }
 
   private void merge(Message.Builder message, String json) {

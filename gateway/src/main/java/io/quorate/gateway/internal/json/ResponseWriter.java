@@ -19,6 +19,7 @@ public final class ResponseWriter {
 
   private final @Nullable FieldDescriptor field;
   private final JsonFormat.Printer printer;
+  private final boolean isRaw;
 
   /** The length of the text before the value: a brace, the name in quotes and a colon. */
   private final int beforeValue;
@@ -36,6 +37,10 @@ public final class ResponseWriter {
           "response_body: \"%s\" (expected: a field of %s)"
               .formatted(responseBody, response.getFullName()));
     }
+    isRaw =
+        field == null
+            ? response.getFullName().equals(RequestReader.HTTP_BODY)
+            : RequestReader.isHttpBody(field);
     beforeValue =
         field == null
             ? 0
@@ -64,9 +69,14 @@ public final class ResponseWriter {
     return json(text.substring(beforeValue, text.length() - 1));
   }
 
+  /** Whether it writes a {@code google.api.HttpBody}, and so no JSON. */
+  public boolean isRaw() {
+    return isRaw;
+  }
+
   private Content content(Message message) throws InvalidProtocolBufferException {
     Descriptor type = message.getDescriptorForType();
-    if (type.getFullName().equals("google.api.HttpBody")) {
+    if (isRaw) {
       return new Content(
           (String) message.getField(type.findFieldByName("content_type")),
           (ByteString) message.getField(type.findFieldByName("data")));

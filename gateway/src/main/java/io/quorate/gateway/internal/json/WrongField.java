@@ -1,6 +1,8 @@
 package io.quorate.gateway.internal.json;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the field that a JSON text has a wrong value for, which {@code JsonFormat} does not tell.
+ * Each value that is no message is read on its own, once.
  */
 final class WrongField {
   private WrongField() {}
@@ -21,44 +24,76 @@ final class WrongField {
   }
 
   /**
-   * Reads each field on its own, and the fields of the first one that cannot be read.
+   * Searches.
    *
    * @param json that is no {@code type}
+   * @param problem holds if each field is right by itself
    */
   static InvalidRequestException find(
       JsonFormat.Parser parser,
       Descriptor type,
       String json,
       InvalidProtocolBufferException problem) {
-    StringBuilder path = new StringBuilder();
-    InvalidProtocolBufferException found = problem;
-    Descriptor in = type;
     JsonElement value = JsonParser.parseString(json);
-    while (in != null && value.isJsonObject()) {
-      Descriptor message = in;
-      in = null;
-      for (Map.Entry<String, JsonElement> each : value.getAsJsonObject().entrySet()) {
-        String one = "{" + RequestReader.quoted(each.getKey()) + ":" + each.getValue() + "}";
-        try {
-          parser.merge(one, DynamicMessage.newBuilder(message));
-        } catch (InvalidProtocolBufferException e) {
-          path.append(path.isEmpty() ? "" : ".").append(each.getKey());
-          found = e;
-          value = each.getValue();
-          in = messageOf(message, each.getKey());
-          break;
-        }
-      }
-    }
-    return of(path.toString(), found);
+    InvalidRequestException found =
+        hasFields(type, value) ? inMessage(parser, type, value.getAsJsonObject()) : null;
+    return found == null ? of("", problem) : found;
   }
 
-  private static @Nullable Descriptor messageOf(Descriptor message, String name) {
-    return FieldPath.find(message, name)
-        .map(FieldPath::last)
-        .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
-        .filter(field -> !field.isRepeated())
-        .map(FieldDescriptor::getMessageType)
-        .orElse(null);
+  /** Well-known types have forms of their own. */
+  private static boolean hasFields(Descriptor type, JsonElement value) {
+    return value.isJsonObject() && !type.getFullName().startsWith("google.protobuf.");
+  }
+
+  private static @Nullable InvalidRequestException inMessage(
+      JsonFormat.Parser parser, Descriptor type, JsonObject message) {
+    for (Map.Entry<String, JsonElement> each : message.entrySet()) {
+      FieldDescriptor field = FieldPath.field(type, each.getKey());
+      InvalidRequestException found =
+          field == null
+              ? new InvalidRequestException(
+                  "", "is unknown (expected: a field of " + type.getFullName() + ")")
+              : inField(parser, field, each.getValue());
+      if (found != null) {
+        return found.within(each.getKey());
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable InvalidRequestException inField(
+      JsonFormat.Parser parser, FieldDescriptor field, JsonElement value) {
+    boolean isMessage =
+        field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !field.isMapField();
+    if (isMessage && !field.isRepeated() && hasFields(field.getMessageType(), value)) {
+      return inMessage(parser, field.getMessageType(), value.getAsJsonObject());
+    }
+    if (!isMessage || !field.isRepeated() || !value.isJsonArray()) {
+      return alone(parser, field, value.toString());
+    }
+    JsonArray elements = value.getAsJsonArray();
+    for (int i = 0; i < elements.size(); i++) {
+      JsonElement element = elements.get(i);
+      InvalidRequestException found =
+          hasFields(field.getMessageType(), element)
+              ? inMessage(parser, field.getMessageType(), element.getAsJsonObject())
+              : alone(parser, field, "[" + element + "]");
+      if (found != null) {
+        return found.within("[" + i + "]");
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable InvalidRequestException alone(
+      JsonFormat.Parser parser, FieldDescriptor field, String json) {
+    try {
+      parser.merge(
+          "{\"" + field.getName() + "\":" + json + "}",
+          DynamicMessage.newBuilder(field.getContainingType()));
+      return null;
+    } catch (InvalidProtocolBufferException e) {
+      return of("", e);
+    }
   }
 }

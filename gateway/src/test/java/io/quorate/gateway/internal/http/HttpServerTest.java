@@ -1,13 +1,18 @@
 package io.quorate.gateway.internal.http;
 
+import static io.quorate.gateway.internal.http.Frame.END_OF_STREAM_AND_HEADERS;
+import static io.quorate.gateway.internal.http.Frame.HEADERS;
+import static io.quorate.gateway.internal.http.Frame.PREFACE;
+import static io.quorate.gateway.internal.http.Frame.REQUEST;
+import static io.quorate.gateway.internal.http.Frame.RESET;
+import static io.quorate.gateway.internal.http.Frame.SETTINGS;
+import static io.quorate.gateway.internal.http.Frame.frame;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,14 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** T9: a client that sends or reads too little, or too much, ends alone. */
 @Timeout(30)
 class HttpServerTest {
-  private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-  private static final int HEADERS = 1;
-  private static final int RESET = 3;
-  private static final int SETTINGS = 4;
-  private static final int END_OF_STREAM_AND_HEADERS = 5;
-
-  /** GET http://a/ in the tables of RFC 7541. */
-  private static final byte[] REQUEST = {(byte) 0x82, (byte) 0x86, (byte) 0x84, 0x41, 1, 'a'};
 
   private final AtomicInteger requests = new AtomicInteger();
   private final CountDownLatch given = new CountDownLatch(1);
@@ -42,7 +39,8 @@ class HttpServerTest {
 
   @BeforeEach
   void start() throws IOException {
-    HttpLimits few = new HttpLimits(1 << 10, 100, 64 << 10, Duration.ofMillis(300), 4 << 20);
+    HttpLimits few =
+        new HttpLimits(1 << 10, 100, 64 << 10, Duration.ofMillis(300), 4 << 20, 4 << 20);
     server =
         HttpServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -93,22 +91,6 @@ class HttpServerTest {
 
   private Socket connect() throws IOException {
     return new Socket(InetAddress.getLoopbackAddress(), server.address().getPort());
-  }
-
-  private static byte[] frame(int type, int flags, int stream, byte... payload) {
-    ByteArrayOutputStream frame = new ByteArrayOutputStream();
-    DataOutputStream out = new DataOutputStream(frame);
-    try {
-      out.writeShort(payload.length >> 8);
-      out.writeByte(payload.length);
-      out.writeByte(type);
-      out.writeByte(flags);
-      out.writeInt(stream);
-      out.write(payload);
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
-    return frame.toByteArray();
   }
 
   /** Until the server ends the connection. */

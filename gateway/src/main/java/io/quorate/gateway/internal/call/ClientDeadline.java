@@ -1,0 +1,61 @@
+package io.quorate.gateway.internal.call;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Deadline;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+
+/**
+ * The deadline that a client has chosen. The service gets it, but the route's policy does not: it
+ * would count each expiry as a failure, and one impatient client could open the circuit breaker for
+ * all. The policy sees a cancelled call instead.
+ *
+ * @param expire cancels the call and answers the client; on its event loop
+ */
+public record ClientDeadline(Deadline deadline, Runnable expire) {
+  static final CallOptions.Key<ClientDeadline> KEY = CallOptions.Key.create("client-deadline");
+
+  /** The options for a policy, behind which a {@link Restoring} stands. */
+  public static CallOptions hidden(CallOptions options) {
+    ClientDeadline client = options.getOption(KEY);
+    return client != null && client.deadline.equals(options.getDeadline())
+        ? options.withDeadline(null)
+        : options;
+  }
+
+  /** Gives each attempt the client's deadline, unless it has an earlier one. */
+  public static final class Restoring implements ClientInterceptor {
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(
+        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+      ClientDeadline client = options.getOption(KEY);
+      Deadline own = options.getDeadline();
+      if (client == null || (own != null && own.isBefore(client.deadline))) {
+        return next.newCall(method, options);
+      }
+      return new SimpleForwardingClientCall<>(
+          next.newCall(method, options.withDeadline(client.deadline))) {
+        @Override
+        public void start(Listener<A> listener, Metadata headers) {
+          super.start(
+              new SimpleForwardingClientCallListener<>(listener) {
+                @Override
+                public void onClose(Status status, Metadata trailers) {
+                  if (!status.isOk() && client.deadline.isExpired()) {
+                    client.expire.run();
+                  }
+                  super.onClose(status, trailers);
+                }
+              },
+              headers);
+        }
+      };
+    }
+  }
+}

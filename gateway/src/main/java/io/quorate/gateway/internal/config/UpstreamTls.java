@@ -1,0 +1,64 @@
+package io.quorate.gateway.internal.config;
+
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.quorate.gateway.internal.http.Identity;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+
+/**
+ * How connections to a service are encrypted.
+ *
+ * @param trust who may issue the certificates of its servers; else those that the JDK trusts
+ * @param name that they have in them; else the host of the target
+ * @param certificates of the gateway, for servers that ask; given together with {@code key}
+ */
+record UpstreamTls(
+    Optional<Path> trust, Optional<String> name, Optional<Path> certificates, Optional<Path> key) {
+  /** What the files hold at one moment: when that changes, calls get new connections. */
+  record Loaded(
+      Optional<List<X509Certificate>> trusted, Optional<String> name, Optional<Identity> own) {
+    NettyChannelBuilder channel(String target) {
+      SslContextBuilder context = GrpcSslContexts.forClient();
+      trusted.ifPresent(context::trustManager);
+      own.ifPresent(identity -> context.keyManager(identity.key(), identity.chain()));
+      try {
+        NettyChannelBuilder builder =
+            NettyChannelBuilder.forTarget(target).sslContext(context.build());
+        name.ifPresent(builder::overrideAuthority);
+        return builder;
+      } catch (SSLException e) {
+        throw new IllegalArgumentException("tls: " + e.getMessage(), e);
+      }
+    }
+  }
+
+  static UpstreamTls read(YamlValue value) {
+    Map<String, YamlValue> fields = value.fields("trust", "name", "certificates", "key");
+    if (fields.containsKey("certificates") != fields.containsKey("key")) {
+      throw value.problem("certificates or key alone", "both or none");
+    }
+    return new UpstreamTls(
+        Optional.ofNullable(fields.get("trust")).map(YamlValue::path),
+        Optional.ofNullable(fields.get("name")).map(YamlValue::text),
+        Optional.ofNullable(fields.get("certificates")).map(YamlValue::path),
+        Optional.ofNullable(fields.get("key")).map(YamlValue::path));
+  }
+
+  /**
+   * Reads the files.
+   *
+   * @throws IllegalArgumentException if one cannot be used
+   */
+  Loaded load() {
+    return new Loaded(
+        trust.map(Identity::certificates),
+        name,
+        certificates.map(file -> Identity.read(file, key.orElseThrow())));
+  }
+}

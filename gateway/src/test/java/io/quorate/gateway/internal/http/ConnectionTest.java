@@ -1,0 +1,180 @@
+package io.quorate.gateway.internal.http;
+
+import static io.quorate.gateway.internal.http.Frame.DATA;
+import static io.quorate.gateway.internal.http.Frame.END_OF_HEADERS;
+import static io.quorate.gateway.internal.http.Frame.END_OF_STREAM_AND_HEADERS;
+import static io.quorate.gateway.internal.http.Frame.GOAWAY;
+import static io.quorate.gateway.internal.http.Frame.HEADERS;
+import static io.quorate.gateway.internal.http.Frame.PING;
+import static io.quorate.gateway.internal.http.Frame.PREFACE;
+import static io.quorate.gateway.internal.http.Frame.REQUEST;
+import static io.quorate.gateway.internal.http.Frame.RESET;
+import static io.quorate.gateway.internal.http.Frame.SETTINGS;
+import static io.quorate.gateway.internal.http.Frame.WINDOW_UPDATE;
+import static io.quorate.gateway.internal.http.Frame.frame;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The bytes that a connection sends for those that it gets, without a socket or a clock. */
+class ConnectionTest {
+  private static final String GET = "GET / HTTP/1.1\r\nhost: a\r\n\r\n";
+
+  private final List<Exchange> requests = new ArrayList<>();
+  private final EmbeddedChannel connection =
+      new EmbeddedChannel(
+          new WriteCoalescer(),
+          new ProtocolSelector(
+              HttpLimits.defaults(),
+              exchange -> {
+                requests.add(exchange);
+                return Exchange.Listener.ANSWERED;
+              }));
+
+  @AfterEach
+  void stop() {
+    connection.finishAndReleaseAll();
+  }
+
+  private void receive(byte[]... parts) {
+    connection.writeInbound(Unpooled.wrappedBuffer(parts));
+  }
+
+  private void beginHttp2() {
+    receive(PREFACE.getBytes(US_ASCII), frame(SETTINGS, 0, 0));
+    sent();
+  }
+
+  private ByteBuf sent() {
+    connection.runPendingTasks();
+    ByteBuf all = Unpooled.buffer();
+    for (ByteBuf part = connection.readOutbound(); part != null; part = connection.readOutbound()) {
+      all.writeBytes(part);
+      part.release();
+    }
+    return all;
+  }
+
+  /** In one turn of the event loop. */
+  private void answer(Exchange exchange) {
+    connection
+        .eventLoop()
+        .execute(
+            () -> {
+              exchange.headers(Head.empty().status(Head.OK), false);
+              exchange.data(Unpooled.copiedBuffer("tea", US_ASCII), true);
+            });
+  }
+
+  @Test
+  void answer_before_the_end_of_the_request_keeps_its_body() {
+    beginHttp2();
+    receive(frame(HEADERS, END_OF_HEADERS, 1, REQUEST));
+    answer(requests.getFirst());
+
+    assertThat(Frame.all(sent())).extracting(Frame::type).containsExactly(HEADERS, DATA, RESET);
+  }
+
+  @Test
+  void stream_that_waits_leaves_the_window_of_the_connection_open() {
+    beginHttp2();
+    byte[] data = frame(DATA, 0, 1, new byte[16_000]);
+    receive(frame(HEADERS, END_OF_HEADERS, 1, REQUEST), data, data, data, data);
+
+    assertThat(Frame.all(sent()))
+        .isNotEmpty()
+        .allMatch(each -> each.type() == WINDOW_UPDATE && each.stream() == 0);
+  }
+
+  @Test
+  void client_may_cancel_every_other_request() {
+    beginHttp2();
+    for (int stream = 1; stream < 4_000; stream += 4) {
+      receive(
+          frame(HEADERS, END_OF_STREAM_AND_HEADERS, stream, REQUEST),
+          frame(RESET, 0, stream, new byte[] {0, 0, 0, 8}),
+          frame(HEADERS, END_OF_STREAM_AND_HEADERS, stream + 2, REQUEST));
+      answer(requests.getLast());
+      sent();
+    }
+
+    assertThat(requests).hasSize(2_000);
+  }
+
+  @Test
+  void expired_deadlines_are_no_rapid_reset() {
+    ResetBudget budget = new ResetBudget(100);
+    for (int i = 0; i < 10_000; i++) {
+      budget.streamClosed(true, Duration.ofMillis(50).toNanos());
+    }
+
+    assertThat(budget.isSpent()).isFalse();
+  }
+
+  @Test
+  void drain_serves_the_stream_that_was_on_its_way() {
+    beginHttp2();
+    connection.pipeline().fireUserEventTriggered(Drain.ANNOUNCE);
+    List<Frame> announced = Frame.all(sent());
+    assertThat(announced).extracting(Frame::type).containsExactly(GOAWAY, PING);
+
+    receive(
+        frame(HEADERS, END_OF_STREAM_AND_HEADERS, 1, REQUEST),
+        frame(PING, 1, 0, ByteBufUtil.getBytes(announced.getLast().payload())));
+    answer(requests.getFirst());
+
+    List<Frame> last = Frame.all(sent());
+    assertThat(last).extracting(Frame::type).containsExactly(GOAWAY, HEADERS, DATA);
+    assertThat(last.getFirst().payload().readInt()).isEqualTo(1);
+    assertThat(connection.isOpen()).isFalse();
+  }
+
+  @Test
+  void drain_serves_the_request_that_was_on_its_way() {
+    connection.pipeline().fireUserEventTriggered(Drain.ANNOUNCE);
+    receive(GET.getBytes(US_ASCII));
+    answer(requests.getFirst());
+
+    assertThat(sent().toString(US_ASCII)).contains("200 OK", "connection: close", "tea");
+    assertThat(connection.isOpen()).isFalse();
+  }
+
+  @Test
+  void requests_that_wait_for_their_turn_stop_the_reading() {
+    receive(GET.repeat(2).getBytes(US_ASCII));
+    assertThat(connection.config().isAutoRead()).isFalse();
+
+    answer(requests.getFirst());
+    sent();
+    assertThat(requests).hasSize(2);
+    assertThat(connection.config().isAutoRead()).isTrue();
+  }
+
+  @Test
+  void small_and_large_writes_keep_their_order() {
+    ByteBuf expected = Unpooled.buffer();
+    List<ChannelFuture> writes = new ArrayList<>();
+    for (int i = 0; i < 500; i++) {
+      byte[] bytes = new byte[i * 37 % 1_200];
+      Arrays.fill(bytes, (byte) i);
+      expected.writeBytes(bytes);
+      writes.add(connection.write(Unpooled.wrappedBuffer(bytes)));
+    }
+    assertThat(writes).noneMatch(ChannelFuture::isDone);
+    connection.flush();
+
+    assertThat(sent()).isEqualTo(expected);
+    assertThat(writes).allMatch(ChannelFuture::isSuccess);
+  }
+}
