@@ -3,7 +3,6 @@ package io.quorate.gateway.internal.call;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Metadata;
@@ -129,7 +128,7 @@ final class JsonProtocol implements ClientProtocol {
 
   private byte[] message(ByteString json) {
     try {
-      return rule.reader().read(values, query, contentType, json).toByteArray();
+      return rule.reader().read(values, query, contentType, json);
     } catch (InvalidRequestException e) {
       throw JsonError.of(e);
     }
@@ -144,8 +143,7 @@ final class JsonProtocol implements ClientProtocol {
   public void message(byte[] message) {
     Content content;
     try {
-      content =
-          rule.writer().write(DynamicMessage.parseFrom(rule.method().getOutputType(), message));
+      content = rule.writer().write(message);
     } catch (InvalidProtocolBufferException e) {
       throw Status.INTERNAL
           .withDescription("the answer cannot be written as JSON: " + e.getMessage())

@@ -134,7 +134,7 @@ public final class JsonSplitter {
     values.accept(complete);
   }
 
-  private static boolean isSpace(byte c) {
+  static boolean isSpace(byte c) {
     return c == ' ' || c == '\n' || c == '\r' || c == '\t';
   }
 }

@@ -35,6 +35,7 @@ public final class RequestReader {
   private final Map<String, FieldPath> variables;
   private final JsonSettings settings;
   private final JsonFormat.Parser parser;
+  private final @Nullable PlainFields plain;
 
   /**
    * A reader for a rule.
@@ -61,6 +62,7 @@ public final class RequestReader {
     this.variables = variables;
     this.settings = settings;
     this.parser = settings.parser();
+    this.plain = PlainFields.of(request);
   }
 
   private static FieldPath bodyField(Descriptor request, String name) {
@@ -84,14 +86,23 @@ public final class RequestReader {
   }
 
   /**
-   * Makes a message.
+   * Makes a message, in the wire format.
    *
    * @param values of the variables of the path
    * @param query as it was sent, without the question mark
    * @param contentType of the body, which {@code google.api.HttpBody} keeps
    * @throws InvalidRequestException if a value does not fit its field
    */
-  public Message read(
+  public byte[] read(
+      Map<String, String> values, String query, String contentType, ByteString content) {
+    byte[] message =
+        plain != null && query.isEmpty() && (isWhole || content.isEmpty())
+            ? PlainReader.read(plain, values, content)
+            : null;
+    return message == null ? build(values, query, contentType, content).toByteArray() : message;
+  }
+
+  private Message build(
       Map<String, String> values, String query, String contentType, ByteString content) {
     DynamicMessage.Builder message = DynamicMessage.newBuilder(request);
     if (!content.isEmpty()) {

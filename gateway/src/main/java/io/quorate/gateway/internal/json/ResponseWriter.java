@@ -20,6 +20,8 @@ public final class ResponseWriter {
   private final @Nullable FieldDescriptor field;
   private final JsonFormat.Printer printer;
   private final boolean isRaw;
+  private final Descriptor type;
+  private final @Nullable PlainFields plain;
 
   /** The length of the text before the value: a brace, the name in quotes and a colon. */
   private final int beforeValue;
@@ -37,6 +39,11 @@ public final class ResponseWriter {
           "response_body: \"%s\" (expected: a field of %s)"
               .formatted(responseBody, response.getFullName()));
     }
+    type = response;
+    plain =
+        field != null || settings.usesProtoNames() || settings.writesDefaults()
+            ? null
+            : PlainFields.of(response);
     isRaw =
         field == null
             ? response.getFullName().equals(RequestReader.HTTP_BODY)
@@ -56,7 +63,12 @@ public final class ResponseWriter {
    *
    * @throws InvalidProtocolBufferException if an {@code Any} in it has an unknown type
    */
-  public Content write(Message response) throws InvalidProtocolBufferException {
+  public Content write(byte[] response) throws InvalidProtocolBufferException {
+    String text = plain == null ? null : PlainWriter.write(plain, response);
+    return text == null ? write(DynamicMessage.parseFrom(type, response)) : json(text);
+  }
+
+  private Content write(Message response) throws InvalidProtocolBufferException {
     if (field == null) {
       return content(response);
     }
@@ -75,11 +87,11 @@ public final class ResponseWriter {
   }
 
   private Content content(Message message) throws InvalidProtocolBufferException {
-    Descriptor type = message.getDescriptorForType();
+    Descriptor body = message.getDescriptorForType();
     if (isRaw) {
       return new Content(
-          (String) message.getField(type.findFieldByName("content_type")),
-          (ByteString) message.getField(type.findFieldByName("data")));
+          (String) message.getField(body.findFieldByName("content_type")),
+          (ByteString) message.getField(body.findFieldByName("data")));
     }
     return json(printer.print(message));
   }

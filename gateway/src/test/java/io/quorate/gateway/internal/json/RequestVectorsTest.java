@@ -69,7 +69,7 @@ class RequestVectorsTest {
     assertThat(cases).hasSizeGreaterThan(35);
   }
 
-  private static List<Message> read(
+  private static List<byte[]> read(
       JsonNode each, Descriptor type, Map<String, FieldPath> bound, Map<String, String> values) {
     RequestReader reader =
         new RequestReader(type, each.path("body_field").asString("*"), bound, SETTINGS);
@@ -77,7 +77,7 @@ class RequestVectorsTest {
     if (!each.get("stream").asBoolean()) {
       return List.of(reader.read(values, "", "", body));
     }
-    List<Message> read = new ArrayList<>();
+    List<byte[]> read = new ArrayList<>();
     JsonSplitter splitter =
         new JsonSplitter(
             JsonSplitter.Form.ARRAY, 1_000, value -> read.add(reader.read(values, "", "", value)));
@@ -87,7 +87,7 @@ class RequestVectorsTest {
   }
 
   private static void check(
-      JsonNode each, List<String> wrong, Callable<List<Message>> read, Descriptor type)
+      JsonNode each, List<String> wrong, Callable<List<byte[]>> read, Descriptor type)
       throws Exception {
     List<Message> expected = new ArrayList<>();
     JsonNode stated = each.get("expected");
@@ -99,7 +99,10 @@ class RequestVectorsTest {
       expected.add(message(type, stated));
     }
     try {
-      List<Message> found = read.call();
+      List<Message> found = new ArrayList<>();
+      for (byte[] wire : read.call()) {
+        found.add(DynamicMessage.parseFrom(type, wire));
+      }
       if (each.get("error").asBoolean() || !found.equals(expected)) {
         wrong.add(each + " is " + found);
       }
