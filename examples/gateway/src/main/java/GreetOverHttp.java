@@ -31,13 +31,19 @@ public class GreetOverHttp {
     var channel = Grpc.newChannelBuilder(target, InsecureChannelCredentials.create()).build();
     var greeter = GreeterProto.getDescriptor().findServiceByName("Greeter");
 
-    try (var gateway = Gateway.builder().service(greeter, channel).start()) {
+    var port = Integer.parseInt(System.getenv().getOrDefault("GATEWAY_PORT", "0"));
+    var address = new InetSocketAddress("localhost", port);
+
+    try (var gateway = Gateway.builder().listen(address).service(greeter, channel).start()) {
       var client = HttpClient.newHttpClient();
       var base = "http://localhost:" + gateway.address().getPort();
       for (var path : List.of("/v1/greetings/Ann", "/v1/greetings/Ann?language=fr", "/v1/Ann")) {
         var request = HttpRequest.newBuilder(URI.create(base + path)).build();
         var answer = client.send(request, BodyHandlers.ofString());
         System.out.println(answer.statusCode() + " " + answer.body());
+      }
+      if (port != 0) {
+        server.awaitTermination(); // For curl, until Ctrl-C.
       }
     }
     channel.shutdown();
