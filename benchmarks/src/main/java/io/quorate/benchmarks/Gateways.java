@@ -25,6 +25,8 @@ final class Gateways {
       subject("gRPC: HAProxy, installed", GatewayProcess.HAPROXY, Protocol.GRPC);
   private static final SubjectSpec JSON =
       subject("JSON: Quorate gateway", GatewayProcess.QUORATE, Protocol.JSON);
+  private static final SubjectSpec JSON_HTTP_2 =
+      subject("JSON: Quorate gateway, HTTP/2", GatewayProcess.QUORATE, Protocol.JSON_HTTP_2);
   private static final SubjectSpec VERTX =
       subject("JSON: Vert.x 5.0.7", GatewayProcess.VERTX, Protocol.JSON);
   private static final SubjectSpec ARMERIA =
@@ -37,12 +39,13 @@ final class Gateways {
           "gateway",
           "calls through a gateway, which is a process of its own",
           "calls",
-          List.of(GRPC, BARE, NGINX, HAPROXY, JSON, VERTX, ARMERIA),
+          List.of(GRPC, BARE, NGINX, HAPROXY, JSON, JSON_HTTP_2, VERTX, ARMERIA),
           List.of(
               new Comparison(GRPC.name(), BARE.name(), Figure.SERVER_CPU),
               new Comparison(GRPC.name(), NGINX.name(), Figure.SERVER_CPU),
               new Comparison(GRPC.name(), HAPROXY.name(), Figure.SERVER_CPU),
               new Comparison(JSON.name(), GRPC.name(), Figure.SERVER_CPU),
+              new Comparison(JSON_HTTP_2.name(), GRPC.name(), Figure.SERVER_CPU),
               new Comparison(JSON.name(), VERTX.name(), Figure.SERVER_CPU),
               new Comparison(JSON.name(), ARMERIA.name(), Figure.SERVER_CPU)),
           new Schedule(
@@ -52,7 +55,7 @@ final class Gateways {
               Duration.ofSeconds(1),
               Duration.ofMillis(500),
               Duration.ofSeconds(4),
-              Duration.ofMinutes(25)),
+              Duration.ofMinutes(45)),
           new Schedule(
               1,
               LOADS,
@@ -69,10 +72,12 @@ final class Gateways {
               "cold is a new process: start is the time until its first answer, cpu what it has"
                   + " used when 1,000 calls more are answered, one after the other.",
               "memory is that of the process, read five times: large after 400 messages of 1 MiB"
-                  + " each time, streams after 20 messages on each of 1,000 open streams. Those in"
+                  + " each time, streams after 100 messages on each of 1,000 open streams. Those in"
                   + " Java have a heap of 256 MiB there.",
-              "All others answer calls for 20 s before they are measured; those in Java go on until"
-                  + " their JIT compilers rest, for 60 s at most."));
+              "JSON comes over HTTP/1.1, a connection for each caller, unless HTTP/2 is named: then"
+                  + " all share one, as with gRPC.",
+              "All others answer calls for 20 s before they are measured; those in Java for 40 s,"
+                  + " and on until their JIT compilers rest, 90 s at most."));
 
   private Gateways() {}
 

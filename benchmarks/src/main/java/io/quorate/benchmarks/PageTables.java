@@ -64,7 +64,7 @@ final class PageTables {
 
   private List<List<String>> byMetric(List<String> metrics, String load) {
     List<List<String>> table = new ArrayList<>();
-    table.add(row("subject", metrics, this::heading));
+    table.add(row("subject", metrics, metric -> heading(metric, List.of(load))));
     for (String subject : subjects()) {
       table.add(row(label(subject), metrics, metric -> cell(subject, metric, load)));
     }
@@ -74,9 +74,10 @@ final class PageTables {
   private List<List<String>> byLoad(List<String> metrics, List<String> loads) {
     boolean single = metrics.size() == 1;
     List<List<String>> table = new ArrayList<>();
-    table.add(row(single ? heading(metrics.getFirst()) : "subject", loads, PageTables::load));
+    table.add(
+        row(single ? heading(metrics.getFirst(), loads) : "subject", loads, PageTables::load));
     for (String metric : metrics) {
-      String before = single ? "" : heading(metric) + ": ";
+      String before = single ? "" : heading(metric, loads) + ": ";
       for (String subject : subjects()) {
         table.add(row(before + label(subject), loads, load -> cell(subject, metric, load)));
       }
@@ -118,10 +119,11 @@ final class PageTables {
         .toList();
   }
 
-  private String heading(String metric) {
+  private String heading(String metric, List<String> loads) {
     String unit =
         report.rows().stream()
-            .filter(row -> row.metric().startsWith(metric + "@"))
+            .filter(
+                row -> loads.stream().anyMatch(load -> row.metric().equals(metric + "@" + load)))
             .map(Row::unit)
             .findFirst()
             .orElseThrow(
@@ -141,15 +143,20 @@ final class PageTables {
    * word as it is.
    */
   private static String load(String load) {
+    int at = load.indexOf('@');
+    if (at >= 0) {
+      return load.substring(0, at) + " " + load(load.substring(at + 1));
+    }
+    if (!Character.isDigit(load.charAt(0))) {
+      return load;
+    }
     if (load.contains("x")) {
       return load.replace("x", " × ").replace("B", " B");
     }
     if (load.endsWith("v")) {
       return load.replace("v", " virtual threads");
     }
-    if (!Character.isDigit(load.charAt(0))) {
-      return load.replace("@", " ");
-    }
+
     return load.equals("1") ? "1 thread" : load + " threads";
   }
 
@@ -166,6 +173,7 @@ final class PageTables {
         .map(ratio -> ratio.name().substring(0, ratio.name().lastIndexOf(METRIC)))
         .distinct()
         .filter(pair -> pair.startsWith(only))
+        .filter(pair -> loads.stream().anyMatch(load -> !ratio(pair, load).isEmpty()))
         .forEach(pair -> table.add(row(label(pair), loads, load -> ratio(pair, load))));
     return markdown(table);
   }

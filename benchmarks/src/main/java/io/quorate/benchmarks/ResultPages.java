@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The measured figures in this module's pages. A page has no figure of its own: a comment names
@@ -47,7 +48,11 @@ final class ResultPages {
 
   /** The pages with figures, in both languages. */
   List<Path> pages() {
-    return List.of(home.resolve("README.md"), home.resolve("README.zh-CN.md"));
+    return Stream.of("README", "gateway")
+        .flatMap(name -> Stream.of(name + ".md", name + ".zh-CN.md"))
+        .map(home::resolve)
+        .filter(Files::exists)
+        .toList();
   }
 
   /**

@@ -55,7 +55,10 @@ final class ResultPagesTest {
     List<List<String>> asked =
         new ResultPages(HOME)
             .pages().stream().map(ResultPagesTest::read).map(ResultPagesTest::comments).toList();
-    assertThat(asked.getFirst()).isNotEmpty().isEqualTo(asked.getLast());
+    assertThat(asked).hasSize(4);
+    for (int english = 0; english < asked.size(); english += 2) {
+      assertThat(asked.get(english)).isNotEmpty().isEqualTo(asked.get(english + 1));
+    }
   }
 
   private static List<String> comments(String page) {
@@ -75,11 +78,9 @@ final class ResultPagesTest {
 
   @Test
   void published_results_have_figures_of_every_subject() throws IOException {
-    String page = read(HOME.resolve("README.md"));
+
     for (Benchmark benchmark : Catalog.all()) {
-      if (!page.contains("<!-- figures:" + benchmark.name() + " ")) {
-        continue; // Nothing of it is published.
-      }
+
       Report report = ReportFile.read(HOME.resolve("results"), benchmark.name(), Report.class);
       assertThat(report.quick()).isFalse();
       assertThat(report.rows().stream().map(Row::subject).distinct())

@@ -21,7 +21,9 @@ public final class Forks {
   private static final List<String> JVM_FLAGS =
       List.of("-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:-UsePerfData", "-XX:CICompilerCount=4");
 
-  private static final Duration OPENING_MAX = Duration.ofSeconds(60);
+  /** Includes the warm-up of the servers that a subject starts. */
+  private static final Duration OPENING_MAX = Duration.ofMinutes(4);
+
   private static final int LOG_LINES_SHOWN = 15;
 
   private final ClassPaths classPaths;

@@ -35,7 +35,7 @@ public final class GatewayNeeds {
   private static final int READINGS = 5;
 
   private static final int LARGE_MESSAGES = 400;
-  private static final int STREAM_MESSAGES = 20;
+  private static final int STREAM_MESSAGES = 100;
   private static final int ANSWERS_SECONDS = 60;
 
   /** For those in Java: less than what passes through, so that nothing can be kept. */

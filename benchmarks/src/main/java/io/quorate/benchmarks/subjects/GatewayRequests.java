@@ -16,14 +16,23 @@ public final class GatewayRequests implements Subject {
   /** The option that names a {@link Protocol}. */
   public static final String PROTOCOL = "protocol";
 
-  private static final int WARM_UP_CALLERS = 32;
+  private static final int WARM_UP_CALLERS = 64;
+  private static final int RESTING_SLICES = 2;
+
+  /** Beyond the first run of periodic work, after which much is compiled again. */
+  private static final Duration JVM_WARM_UP_MIN = Duration.ofSeconds(40);
+
+  private static final Duration JVM_WARM_UP_MAX = Duration.ofSeconds(90);
 
   /** What the client speaks. */
   public enum Protocol {
     /** By a plain stub. */
     GRPC,
-    /** HTTP/1.1, by the client of the JDK. */
-    JSON
+    /** Over HTTP/1.1: a connection for each caller. */
+    JSON,
+
+    /** Over HTTP/2: one connection for all callers, as with gRPC. */
+    JSON_HTTP_2
   }
 
   private final RunningGateway gateway;
@@ -32,18 +41,29 @@ public final class GatewayRequests implements Subject {
     gateway = RunningGateway.start(context.options(), context.directory(), Map.of());
     try {
       gateway.awaitAnswer();
-      JitCpu.warmUp(this::callFor);
+      if (JitCpu.ofChildren() > 0) {
+        JitCpu.warmUp(this::callFor, JVM_WARM_UP_MIN, JVM_WARM_UP_MAX, RESTING_SLICES);
+      } else {
+        JitCpu.warmUp(this::callFor);
+      }
     } catch (Exception e) {
       close(); // Its process would go on.
       throw e;
     }
   }
 
+  /** Under both loads: the JIT compiler starts anew when it meets a branch for the first time. */
   private void callFor(Duration time) throws Exception {
+    Duration alone = time.dividedBy(5);
+    callFor(alone, 1);
+    callFor(time.minus(alone), WARM_UP_CALLERS);
+  }
+
+  private void callFor(Duration time, int callers) throws Exception {
     long end = System.nanoTime() + time.toNanos();
-    CountDownLatch ended = new CountDownLatch(WARM_UP_CALLERS);
+    CountDownLatch ended = new CountDownLatch(callers);
     AtomicReference<Exception> failure = new AtomicReference<>();
-    for (int i = 0; i < WARM_UP_CALLERS; i++) {
+    for (int i = 0; i < callers; i++) {
       Thread.ofVirtual()
           .start(
               () -> {

@@ -37,16 +37,24 @@ final class JitCpu {
    * process, which the harness sees.
    */
   static void warmUp(Work work) throws Exception {
+    warmUp(work, WARM_UP_MIN, WARM_UP_MAX, 1);
+  }
+
+  /**
+   * The same within other times.
+   *
+   * @param slices so many in a row have to be without compilation
+   */
+  static void warmUp(Work work, Duration least, Duration most, int slices) throws Exception {
     long begin = System.nanoTime();
-    double before;
-    double passed;
+    int resting = 0;
+    long passed;
     do {
-      before = ofChildren();
+      double before = ofChildren();
       work.doFor(SLICE);
-      passed = (System.nanoTime() - begin) / 1e9;
-    } while (passed < WARM_UP_MIN.toSeconds()
-        || (passed < WARM_UP_MAX.toSeconds()
-            && ofChildren() - before > JIT_MAX * SLICE.toSeconds()));
+      resting = ofChildren() - before > JIT_MAX * SLICE.toSeconds() ? 0 : resting + 1;
+      passed = System.nanoTime() - begin;
+    } while (passed < least.toNanos() || (passed < most.toNanos() && resting < slices));
   }
 
   /** In seconds; 0 if no child is a JVM. */

@@ -14,11 +14,6 @@ import io.quorate.benchmarks.subjects.GatewayRequests.Protocol;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,15 +36,15 @@ final class RunningGateway implements AutoCloseable {
   private final Queue<ManagedChannel> channels = new ConcurrentLinkedQueue<>();
   private final ManagedChannel channel;
   private final GreeterGrpc.GreeterBlockingStub stub;
-  private final HttpClient http = HttpClient.newHttpClient();
-  private final String url;
+  private final JsonClient http;
 
   private RunningGateway(Protocol protocol, Server service, Process process, int port) {
     this.protocol = protocol;
     this.service = service;
     this.process = process;
-    url = "http://127.0.0.1:" + port + "/v1/greetings/";
+
     address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    http = new JsonClient(address, protocol == Protocol.JSON_HTTP_2);
     channel = connect();
     stub = GreeterGrpc.newBlockingStub(channel);
   }
@@ -119,17 +114,8 @@ final class RunningGateway implements AutoCloseable {
   }
 
   private String post(String name) throws IOException, InterruptedException {
-    HttpResponse<String> response =
-        http.send(
-            HttpRequest.newBuilder(URI.create(url + name))
-                .version(HttpClient.Version.HTTP_1_1)
-                .header("Content-Type", "application/json")
-                .POST(
-                    HttpRequest.BodyPublishers.ofString(
-                        "{\"language\":\"en\",\"topics\":[\"weather\",\"news\"]}"))
-                .build(),
-            BodyHandlers.ofString());
-    return response.body();
+    return http.post(
+        "/v1/greetings/" + name, "{\"language\":\"en\",\"topics\":[\"weather\",\"news\"]}");
   }
 
   /** A connection of its own, for as long as this is open. */
@@ -168,7 +154,7 @@ final class RunningGateway implements AutoCloseable {
 
   @Override
   public void close() {
-    http.shutdownNow();
+    http.close();
     channels.forEach(ManagedChannel::shutdownNow);
     process.descendants().forEach(ProcessHandle::destroy);
     process.destroy();

@@ -1,0 +1,161 @@
+package io.quorate.benchmarks.subjects;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
+import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Posts JSON. Like gRPC's client it stands on Netty: a client that needs much more processor time
+ * sends fewer requests in each packet, which makes every one cost more in the gateway.
+ */
+final class JsonClient implements AutoCloseable {
+  private static final int ANSWER_BYTES_MAX = 8 << 20;
+
+  private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+  private final InetSocketAddress address;
+  private final boolean isHttp2;
+
+  /** For HTTP/1.1 those that no caller uses; for HTTP/2 the one that all share. */
+  private final Deque<Channel> connections = new ConcurrentLinkedDeque<>();
+
+  JsonClient(InetSocketAddress address, boolean isHttp2) {
+    this.address = address;
+    this.isHttp2 = isHttp2;
+  }
+
+  /** The body of the answer. */
+  String post(String path, String json) throws IOException, InterruptedException {
+    FullHttpRequest request =
+        new DefaultFullHttpRequest(
+            HttpVersion.HTTP_1_1,
+            HttpMethod.POST,
+            path,
+            Unpooled.wrappedBuffer(json.getBytes(UTF_8)));
+    request
+        .headers()
+        .set(HttpHeaderNames.HOST, "localhost")
+        .set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON)
+        .setInt(HttpHeaderNames.CONTENT_LENGTH, request.content().readableBytes());
+    Channel known = isHttp2 ? connections.peek() : connections.poll();
+    Channel connection = known != null && known.isActive() ? known : connect();
+    Answer answer = new Answer();
+    loop.execute(() -> send(connection, request, answer));
+    try {
+      String body = answer.body.get();
+      if (!isHttp2 || !connection.equals(known)) {
+        connections.push(connection);
+      }
+      return body;
+    } catch (ExecutionException e) {
+      throw new IOException(e.getCause());
+    }
+  }
+
+  private void send(Channel connection, FullHttpRequest request, Answer answer) {
+    Channel channel =
+        isHttp2 ? new Http2StreamChannelBootstrap(connection).open().getNow() : connection;
+    if (channel == null) {
+      answer.body.completeExceptionally(new IOException("the connection has ended"));
+      return;
+    }
+    if (isHttp2) {
+      channel
+          .pipeline()
+          .addLast(
+              new Http2StreamFrameToHttpObjectCodec(false),
+              new HttpObjectAggregator(ANSWER_BYTES_MAX));
+    }
+    channel.pipeline().addLast(answer);
+    channel.writeAndFlush(request).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+  }
+
+  private Channel connect() throws InterruptedException {
+    return new Bootstrap()
+        .group(loop)
+        .channel(NioSocketChannel.class)
+        .handler(
+            new ChannelInitializer<Channel>() {
+              @Override
+              protected void initChannel(Channel channel) {
+                if (isHttp2) {
+                  // As gRPC does, it sends together what callers have queued.
+                  channel
+                      .pipeline()
+                      .addLast(
+                          new FlushConsolidationHandler(
+                              FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true),
+                          Http2FrameCodecBuilder.forClient().build(),
+                          new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()));
+                } else {
+                  channel
+                      .pipeline()
+                      .addLast(new HttpClientCodec(), new HttpObjectAggregator(ANSWER_BYTES_MAX));
+                }
+              }
+            })
+        .connect(address)
+        .sync()
+        .channel();
+  }
+
+  private static final class Answer extends SimpleChannelInboundHandler<FullHttpResponse> {
+    final CompletableFuture<String> body = new CompletableFuture<>();
+
+    Answer() {
+      super(FullHttpResponse.class);
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
+      context.pipeline().remove(this);
+      body.complete(response.content().toString(UTF_8));
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+      body.completeExceptionally(new IOException("ended without an answer"));
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      body.completeExceptionally(cause);
+    }
+  }
+
+  @Override
+  public void close() {
+    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+  }
+}
