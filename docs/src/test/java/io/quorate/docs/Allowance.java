@@ -33,10 +33,6 @@ record Allowance(String rule, String where, String why) {
               "Jakarta Transactions gives a transaction to a thread: its methods have no argument"),
           new Allowance(
               "wall-clock",
-              "io.quorate.gateway.tool.LogStream",
-              "tells a person when a line of the log was written"),
-          new Allowance(
-              "wall-clock",
               "io.quorate.core.wal.WalRuntime",
               "tells a person, in the lock file, since when a process owns the log"),
           new Allowance(
