@@ -373,4 +373,13 @@ class GuardTest {
         .hasMessageStartingWith(file + ":")
         .hasMessageContaining(message);
   }
+
+  @Test
+  void client_that_is_no_proxy_cannot_say_where_it_is() throws Exception {
+    try (Gateway gateway =
+        Shop.start(write("proxies: {addresses: 10.0.0.0/8, header: forwarded}", ""))) {
+      assertThat(seen(get(gateway, "forwarded", "for=9.9.9.9"), "forwarded"))
+          .isEqualTo("for=127.0.0.1");
+    }
+  }
 }
