@@ -58,6 +58,13 @@ final class Faults implements ClientInterceptor {
   /** The method whose next answer is lost. */
   private @Nullable String lost;
 
+  /** The method whose next answer is dropped, while its call goes on. */
+  private @Nullable String dropped;
+
+  void dropOnce(MethodDescriptor<?, ?> method) {
+    context.execute(() -> dropped = method.getFullMethodName());
+  }
+
   /** Cuts the connection: all its calls end, and no new ones are possible. */
   void kill() {
     context.execute(
@@ -216,7 +223,8 @@ final class Faults implements ClientInterceptor {
       }
 
       private void pass(R message) {
-        if (isDropping) {
+        if (isDropping || method.equals(dropped)) {
+          dropped = null;
           Call.this.delegate().request(1);
         } else if (losesAnswer) {
           end(Status.UNAVAILABLE);

@@ -328,6 +328,7 @@ class ViewTest {
   void a_view_that_has_diverged_is_found_and_renewed() {
     register(1);
     awaitPorts(1);
+    awaitFreshness(Freshness.Live.class);
     faults.isDropping = true;
     register(2);
     world.pass(Duration.ofMillis(500));
@@ -338,12 +339,27 @@ class ViewTest {
     awaitPorts(1, 2, 3);
   }
 
+  @Test
+  void a_watch_whose_creation_is_never_answered_is_made_again() {
+    register(1);
+    Faults losing = new Faults();
+    losing.dropOnce(WatchGrpc.getWatchMethod());
+    try (Registry another = world.registry(losing)) {
+      ServiceView next = another.view("orders");
+      world.await(() -> assertThat(losing.count(WatchGrpc.getWatchMethod())).isPositive());
+      world.pass(world.config().silence().multipliedBy(4));
+      world.await(() -> assertThat(next.current().freshness()).isInstanceOf(Freshness.Live.class));
+      assertThat(losing.count(WatchGrpc.getWatchMethod())).isGreaterThan(1);
+    }
+  }
+
   /** No later event shows that one is missing. */
   @Test
   void a_view_that_has_not_heard_of_the_last_change_is_renewed() {
     register(1);
     Registration last = register(2);
     awaitPorts(1, 2);
+    awaitFreshness(Freshness.Live.class);
     faults.isDropping = true;
     last.close();
     world.pass(Duration.ofMillis(500));

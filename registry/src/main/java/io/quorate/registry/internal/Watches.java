@@ -310,8 +310,12 @@ public final class Watches implements AutoCloseable {
       loop.execute(
           () -> {
             if (stream == this) {
-              heardNanos = loop.nanos();
-              isAsked = false;
+              // Without the answer to its creation a watcher stays stale, however lively the
+              // stream.
+              if (asked.isEmpty() || response.getCreated()) {
+                heardNanos = loop.nanos();
+                isAsked = false;
+              }
               Long created = response.getCreated() ? asked.poll() : null;
               if (created != null && response.getCanceled() && response.getCompactRevision() == 0) {
                 refused(created, response.getCancelReason());
