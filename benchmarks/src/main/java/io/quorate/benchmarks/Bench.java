@@ -146,8 +146,7 @@ public final class Bench {
                     run.run(benchmark, benchmark.schedule(quick).within(budget), server);
                 Report report = Report.of(benchmark, quick, machine, now(), measured);
                 return benchmark.equals(Gateways.BENCHMARK)
-                    ? GatewayNeeds.added(
-                        report, benchmark.subjects(), quick ? 1 : ROUNDS, work, progress)
+                    ? GatewayNeeds.added(report, benchmark, quick ? 1 : ROUNDS, work, progress)
                     : report;
               });
       case CommandLine.CountForces(Benchmark benchmark) ->

@@ -1,5 +1,7 @@
 package io.quorate.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.api.AnnotationsProto;
@@ -21,6 +23,7 @@ import io.quorate.registry.Instance;
 import io.quorate.registry.Registration;
 import io.quorate.registry.Registry;
 import io.quorate.registry.RegistryConfig;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,7 +33,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -38,6 +43,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,13 +58,18 @@ class LiveChangeTest {
 
   /** A server that never answers for {@code items/held}. */
   private static final class Store extends ShopGrpc.ShopImplBase {
-    final AtomicInteger answered = new AtomicInteger();
-    final AtomicInteger held = new AtomicInteger();
+
     final Server server;
+    private final Consumer<String> asked;
 
     Store() throws IOException {
+      this(0, name -> {});
+    }
+
+    Store(int port, Consumer<String> asked) throws IOException {
+      this.asked = asked;
       server =
-          Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+          Grpc.newServerBuilderForPort(port, InsecureServerCredentials.create())
               .addService(this)
               .build()
               .start();
@@ -66,13 +77,61 @@ class LiveChangeTest {
 
     @Override
     public void getItem(GetItemRequest request, StreamObserver<Item> answer) {
+      asked.accept(request.getName());
       if (request.getName().equals("items/held")) {
-        held.incrementAndGet();
+
         return;
       }
       answer.onNext(Item.newBuilder().setName(request.getName()).build());
       answer.onCompleted();
-      answered.incrementAndGet();
+    }
+  }
+
+  /** A {@link Store} as a process. It prints its port, and each item when first asked for it. */
+  static final class StoreProcess implements AutoCloseable {
+    final Process process;
+
+    final Set<String> asked = ConcurrentHashMap.newKeySet();
+
+    StoreProcess(int port) throws IOException {
+      process =
+          new ProcessBuilder(
+                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  "-XX:TieredStopAtLevel=1",
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  StoreProcess.class.getName(),
+                  Integer.toString(port))
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      BufferedReader lines = process.inputReader(UTF_8);
+      asked.add(requireNonNull(lines.readLine(), "the store has not started"));
+      Thread.ofPlatform().daemon().start(() -> lines.lines().forEach(asked::add));
+    }
+
+    public static void main(String[] arguments) throws IOException {
+      Set<String> known = ConcurrentHashMap.newKeySet();
+      Store store =
+          new Store(
+              Integer.parseInt(arguments[0]),
+              name -> {
+                if (known.add(name)) {
+                  System.out.println(name);
+                }
+              });
+      System.out.println("listening on " + store.server.getPort());
+      System.exit(System.in.read()); // Ends with the test's process.
+    }
+
+    /** By SIGKILL. */
+    void kill() {
+      process.toHandle().destroyForcibly();
+      process.onExit().join();
+    }
+
+    @Override
+    public void close() {
+      kill();
     }
   }
 
@@ -111,10 +170,9 @@ class LiveChangeTest {
     etcd.close();
   }
 
-  private Registration register(Store store) {
+  private Registration register(int port) {
     Registration registration =
-        registry.register(
-            Instance.of("shop", "127.0.0.1").port(Instance.GRPC, store.server.getPort()));
+        registry.register(Instance.of("shop", "127.0.0.1").port(Instance.GRPC, port));
     registration.published().join();
     return registration;
   }
@@ -191,7 +249,7 @@ class LiveChangeTest {
   @Test
   void changes_fail_no_call() throws Exception {
     Store store = new Store();
-    register(store);
+    register(store.server.getPort());
     try (Gateway gateway = Gateway.start(write(0, store))) {
       ask(gateway);
       for (int number = 1; number <= CHANGES; number++) {
@@ -211,33 +269,33 @@ class LiveChangeTest {
   @Test
   void killed_server_fails_only_its_calls() throws Exception {
     Store stays = new Store();
-    Store killed = new Store();
-    register(stays);
-    register(killed);
-    try (Gateway gateway = Gateway.start(write(0, stays))) {
+    int port = Shop.late().port();
+    register(stays.server.getPort());
+    register(port);
+    try (StoreProcess killed = new StoreProcess(port);
+        Gateway gateway = Gateway.start(write(0, stays))) {
       ask(gateway);
       BlockingQueue<Integer> held = new LinkedBlockingQueue<>();
-      while (killed.held.get() == 0) {
+      while (!killed.asked.contains("items/held")) {
         var unused =
             client
                 .sendAsync(request(gateway, "held"), BodyHandlers.ofString())
                 .thenAccept(answer -> held.add(answer.statusCode()));
         awaitCalls(CALLS_BETWEEN);
       }
-      killed.server.shutdownNow();
+      killed.kill();
       assertThat(held.take()).isNotEqualTo(200);
       int last = asked.get();
       awaitCalls(20 * CALLS_BETWEEN);
       assertThat(failures).allMatch(call -> call <= last);
 
-      Store back = new Store();
-      register(back);
-      while (back.answered.get() == 0) {
-        awaitCalls(1);
+      try (StoreProcess back = new StoreProcess(port)) {
+        while (!back.asked.contains("items/tea")) {
+          awaitCalls(1);
+        }
+        awaitCalls(20 * CALLS_BETWEEN);
+        assertThat(failures).allMatch(call -> call <= last);
       }
-      awaitCalls(20 * CALLS_BETWEEN);
-      assertThat(failures).allMatch(call -> call <= last);
-      back.server.shutdownNow();
       stays.server.shutdownNow(); // The gateway would wait for the calls that it holds.
     }
   }

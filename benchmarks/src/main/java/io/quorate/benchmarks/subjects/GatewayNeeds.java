@@ -8,6 +8,8 @@ import io.quorate.benchmarks.greeting.Greeting;
 import io.quorate.benchmarks.report.Ratio;
 import io.quorate.benchmarks.report.Report;
 import io.quorate.benchmarks.report.Row;
+import io.quorate.benchmarks.run.Benchmark;
+import io.quorate.benchmarks.run.Benchmark.Comparison;
 import io.quorate.benchmarks.run.SubjectSpec;
 import io.quorate.benchmarks.run.WorkDirectory;
 import java.io.IOException;
@@ -41,6 +43,9 @@ public final class GatewayNeeds {
   /** For those in Java: less than what passes through, so that nothing can be kept. */
   private static final Map<String, String> SMALL_HEAP = Map.of("JAVA_TOOL_OPTIONS", "-Xmx256m");
 
+  /** The JVM's default, which keeps the launcher from using the classes of an earlier run. */
+  private static final Map<String, String> NO_ARCHIVE = Map.of("JAVA_OPTS", "-Xshare:auto");
+
   private final Path work;
   private final Map<String, Map<String, List<Double>>> figures = new LinkedHashMap<>();
 
@@ -51,20 +56,25 @@ public final class GatewayNeeds {
   /**
    * Adds them to a report.
    *
-   * @param subjects variants of {@link GatewayRequests}
+   * @param benchmark with variants of {@link GatewayRequests}
    * @param rounds of cold starts
    * @param progress gets a line for each process
    */
   public static Report added(
-      Report report, List<SubjectSpec> subjects, int rounds, Path work, PrintStream progress)
+      Report report, Benchmark benchmark, int rounds, Path work, PrintStream progress)
       throws Exception {
     GatewayNeeds needs = new GatewayNeeds(work.resolve("needs"));
     List<SubjectSpec> all =
-        subjects.stream().filter(each -> !report.failures().containsKey(each.name())).toList();
+        benchmark.subjects().stream()
+            .filter(each -> !report.failures().containsKey(each.name()))
+            .toList();
     for (int round = 0; round < rounds; round++) {
       for (SubjectSpec each : all) {
         progress.printf("a cold start, %d of %d: %s%n", round + 1, rounds, each.name());
-        needs.start(each);
+        needs.start(each, "cold", NO_ARCHIVE);
+        if (each.options().containsValue(GatewayProcess.QUORATE.name())) {
+          needs.start(each, "restart", Map.of()); // The warm rounds have left the archive.
+        }
       }
     }
     for (SubjectSpec each : all) {
@@ -73,19 +83,20 @@ public final class GatewayNeeds {
         needs.fill(each);
       }
     }
-    return needs.added(report);
+    return needs.added(report, benchmark.comparisons());
   }
 
-  private void start(SubjectSpec subject) throws Exception {
+  private void start(SubjectSpec subject, String kind, Map<String, String> environment)
+      throws Exception {
     long begun = System.nanoTime();
     try (RunningGateway gateway =
-        RunningGateway.start(subject.options(), WorkDirectory.emptied(work), Map.of())) {
+        RunningGateway.start(subject.options(), WorkDirectory.emptied(work), environment)) {
       gateway.awaitAnswer();
-      note(subject, "start@cold", (System.nanoTime() - begun) / 1e6);
+      note(subject, "start@" + kind, (System.nanoTime() - begun) / 1e6);
       for (int i = 0; i < CALLS; i++) {
         gateway.call("guest-" + i);
       }
-      note(subject, "cpu@cold", gateway.cpu().toNanos() / 1e6);
+      note(subject, "cpu@" + kind, gateway.cpu().toNanos() / 1e6);
     }
   }
 
@@ -176,7 +187,7 @@ public final class GatewayNeeds {
         .add(figure);
   }
 
-  private Report added(Report report) {
+  private Report added(Report report, List<Comparison> comparisons) {
     List<Row> rows = new ArrayList<>(report.rows());
     List<Ratio> ratios = new ArrayList<>(report.ratios());
     figures.forEach(
@@ -194,6 +205,15 @@ public final class GatewayNeeds {
                             List.of(all.getFirst())));
                   }
                 }));
+    Map<String, List<Double>> cold = figures.getOrDefault("cpu@cold", Map.of());
+    for (Comparison each : comparisons) {
+      List<Double> above = cold.get(each.subject());
+      List<Double> below = cold.get(each.baseline());
+      if (above != null && below != null && !below.contains(0.0)) {
+        ratios.add(
+            Ratio.of("%s / %s, cpu@cold".formatted(each.subject(), each.baseline()), above, below));
+      }
+    }
     return new Report(
         report.name(),
         report.title(),

@@ -17,12 +17,20 @@ import java.util.concurrent.TimeUnit;
 public final class GatewayTool {
   private static final int LOOK_MILLIS = 500;
 
-  /** Unless the user sets them. Netty's search for leaks costs a twentieth of each call. */
+  /**
+   * Unless the user sets them. Netty's search for leaks costs a twentieth of each call; its events
+   * for the flight recorder delay the start.
+   */
   private static final Map<String, String> PROPERTIES =
       Map.of(
-          "org.slf4j.simpleLogger.showThreadName", "false",
-          "org.slf4j.simpleLogger.showLogName", "false",
-          "io.netty.leakDetection.level", "disabled");
+          "org.slf4j.simpleLogger.showThreadName",
+          "false",
+          "org.slf4j.simpleLogger.showLogName",
+          "false",
+          "io.netty.jfr.enabled",
+          "false",
+          "io.netty.leakDetection.level",
+          "disabled");
 
   private final PrintStream out;
   private final PrintStream errors;

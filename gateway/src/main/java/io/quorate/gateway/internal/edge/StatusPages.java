@@ -12,6 +12,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Serves {@code /health} for load balancers and {@code /metrics} for Prometheus. */
 public final class StatusPages implements AutoCloseable {
@@ -19,6 +20,7 @@ public final class StatusPages implements AutoCloseable {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
   private final HttpServer server;
+  private final AtomicBoolean hasJvmMeters = new AtomicBoolean();
   private volatile boolean isServing;
 
   /**
@@ -27,19 +29,14 @@ public final class StatusPages implements AutoCloseable {
    * @throws IOException if the address cannot be used
    */
   public StatusPages(InetSocketAddress address) throws IOException {
-    new JvmMemoryMetrics().bindTo(meters);
-    new JvmThreadMetrics().bindTo(meters);
-    new ProcessorMetrics().bindTo(meters);
+
     try {
       server = HttpServer.create(address, 0);
     } catch (IOException e) {
       throw new IOException("status: " + address + ": " + e.getMessage(), e);
     }
     server.createContext("/health", this::health);
-    server.createContext(
-        "/metrics",
-        exchange ->
-            answer(exchange, 200, "text/plain; version=0.0.4; charset=utf-8", meters.scrape()));
+    server.createContext("/metrics", this::metrics);
     server.setExecutor(Thread::startVirtualThread);
     server.start();
   }
@@ -47,6 +44,16 @@ public final class StatusPages implements AutoCloseable {
   /** Says whether the gateway takes new connections; at first it does not. */
   public void serving(boolean value) {
     isServing = value;
+  }
+
+  /** The meters of the JVM are read when they are scraped: the start does not wait for them. */
+  private void metrics(HttpExchange exchange) throws IOException {
+    if (hasJvmMeters.compareAndSet(false, true)) {
+      new JvmMemoryMetrics().bindTo(meters);
+      new JvmThreadMetrics().bindTo(meters);
+      new ProcessorMetrics().bindTo(meters);
+    }
+    answer(exchange, 200, "text/plain; version=0.0.4; charset=utf-8", meters.scrape());
   }
 
   private void health(HttpExchange exchange) throws IOException {
