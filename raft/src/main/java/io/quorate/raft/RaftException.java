@@ -29,6 +29,7 @@ public abstract sealed class RaftException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private final Refusal why;
     private final long leader;
+    private final boolean isRemoved;
 
     /**
      * @param why the reason
@@ -41,6 +42,27 @@ public abstract sealed class RaftException extends RuntimeException {
           null);
       this.why = why;
       this.leader = leader;
+      this.isRemoved = false;
+    }
+
+    private Refused() {
+      super(
+          "refused: this node was removed from its group; nothing was done (expected: a call at a"
+              + " member)",
+          null);
+      this.why = Refusal.NOT_LEADER;
+      this.leader = 0;
+      this.isRemoved = true;
+    }
+
+    /** The refusal of a node that is no member any more. */
+    public static Refused removed() {
+      return new Refused();
+    }
+
+    /** Whether this node was removed from its group: a retry helps only at another node. */
+    public boolean isRemoved() {
+      return isRemoved;
     }
 
     /** The reason. */

@@ -67,7 +67,10 @@ public sealed interface Input {
    * @param read the caller's number for it; answered once, by {@link Effects#readReady} or {@link
    *     Effects#readRefused}
    */
-  record Read(long read) implements Input {}
+  record Read(long read) implements Input {
+    /** No read, and never answered: asks all other members for a read index, as request 0. */
+    public static final Read PROBE = new Read(Long.MIN_VALUE);
+  }
 
   /**
    * Transfers leadership to another voter.

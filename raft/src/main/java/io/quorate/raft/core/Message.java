@@ -136,7 +136,8 @@ public sealed interface Message {
    * A follower's request for the read index: the index up to which it must have applied the log
    * before it serves a read.
    *
-   * @param request the follower's number of this request
+   * @param request the follower's number of this request; 0 where it only asks whether there is a
+   *     leader
    */
   record ReadIndex(long term, long request) implements Message {}
 

@@ -365,6 +365,9 @@ public final class RaftCore {
       case Message.Append append -> state.send(from, new Message.TermIsOver(state.term));
       case Message.Heartbeat heartbeat -> state.send(from, new Message.TermIsOver(state.term));
       case Message.InstallSnapshot install -> state.send(from, new Message.TermIsOver(state.term));
+      // The question of a node that hears no leader, and may not campaign to learn the term.
+      case Message.ReadIndex ask when ask.request() == 0 ->
+          state.send(from, new Message.TermIsOver(state.term));
       default -> {}
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.raft.core;
 
+import io.quorate.raft.quorum.NodeIds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -55,7 +56,12 @@ final class Reads {
   }
 
   void read(long read) {
-    if (own >= state.config.readsMax()) {
+    if (read == Input.Read.PROBE.read()) {
+      NodeIds others = state.log.membership().members().without(state.self);
+      for (int i = 0; i < others.size(); i++) {
+        state.send(others.at(i), new Message.ReadIndex(state.term, 0));
+      }
+    } else if (own >= state.config.readsMax()) {
       state.out.readRefused(read, Refusal.TOO_MANY_READS);
     } else {
       own++;

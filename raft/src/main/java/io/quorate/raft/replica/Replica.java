@@ -60,6 +60,8 @@ public final class Replica {
   private final Applying applying;
   private final Pending pending = new Pending();
   private final ReadQueue reads;
+  private final RemovalWatch removal;
+  private final Snapshots snapshots;
   private final Operations operations = new Operations();
 
   /** The last entry to be applied, and the last that was passed to the state machine. */
@@ -73,11 +75,8 @@ public final class Replica {
   /** Whether entries to apply are being read from the disk. */
   private boolean loading;
 
-  /** The bytes that were applied since the last snapshot was started. */
-  private long bytesSinceSnapshot;
-
-  private boolean snapshotting;
   private boolean turnWrote;
+  private boolean wasRemoved;
   private @Nullable Throwable stopped;
 
   /** The last one that was told. */
@@ -115,7 +114,9 @@ public final class Replica {
     core = new RaftCore(config.core(), restored, random, ticker.nanos());
     effects = new ReplicaEffects(this, config.group(), core, store, vault, transport, lanes);
     applying = new Applying(machine, lanes, config.applyBytesMax(), this::pump, this::stop);
+    snapshots = new Snapshots(this, core, applying, store, vault, config.snapshotBytes());
     reads = new ReadQueue(config.core().readsMax());
+    removal = new RemovalWatch(core, config.core().electionTimeout(), ticker.nanos());
     wantedIndex = restored.snapshot().index();
     handedIndex = wantedIndex;
     if (handedIndex > 0) {
@@ -135,6 +136,7 @@ public final class Replica {
 
   /** Handles a message. If the disk has no room for it, or lacks its snapshot, it is dropped. */
   public void receive(long from, Message message) {
+    removal.received(message, ticker.nanos());
     boolean isDropped =
         switch (message) {
           case Message.Append append -> !append.batches().isEmpty() && !store.hasRoom();
@@ -155,6 +157,17 @@ public final class Replica {
   public void tick() {
     step(new Input.Tick());
     operations.tick(ticker.nanos());
+    if (removal.isProbeDue(ticker.nanos())) {
+      step(Input.Read.PROBE);
+    }
+    if (removal.isRemoved() && !wasRemoved) {
+      RaftException unknown =
+          new RaftException.Unknown("this node was removed from its group", null);
+      pending.failAll(proposal -> unknown);
+      operations.failAll(unknown);
+      reads.failAll(RaftException.Refused.removed());
+    }
+    wasRemoved = removal.isRemoved();
   }
 
   /** Handles a message about starts. */
@@ -169,9 +182,8 @@ public final class Replica {
 
   /** Proposes commands, in as few batches as the size of a message allows. */
   public void propose(List<Proposal> proposals) {
-    if (stopped != null) {
-      RaftException why = stoppedException();
-      proposals.forEach(proposal -> proposal.result().completeExceptionally(why));
+    if (isOut()) {
+      proposals.forEach(proposal -> proposal.result().completeExceptionally(whyOut()));
       return;
     }
     Refusal local = localRefusal();
@@ -235,8 +247,8 @@ public final class Replica {
   /** Changes the membership; done once the new one is committed and joint consensus has ended. */
   public void changeMembership(
       List<MembershipChange> changes, CompletableFuture<Membership> result) {
-    if (stopped != null) {
-      result.completeExceptionally(stoppedException());
+    if (isOut()) {
+      result.completeExceptionally(whyOut());
       return;
     }
     operations.changing(
@@ -249,8 +261,8 @@ public final class Replica {
 
   /** Transfers leadership to a voter, or to the one with the most complete log if it is 0. */
   public void transfer(long to, CompletableFuture<Void> result) {
-    if (stopped != null) {
-      result.completeExceptionally(stoppedException());
+    if (isOut()) {
+      result.completeExceptionally(whyOut());
       return;
     }
     operations.transferring(
@@ -261,8 +273,8 @@ public final class Replica {
 
   /** Reads the state machine, linearizably. */
   public void read(ReadTask<?> task) {
-    if (stopped != null) {
-      task.result().completeExceptionally(stoppedException());
+    if (isOut()) {
+      task.result().completeExceptionally(whyOut());
       return;
     }
     reads.gather(task, core.leader());
@@ -294,8 +306,7 @@ public final class Replica {
 
   /** Takes a snapshot soon, even if less than {@link ReplicaConfig#snapshotBytes} was applied. */
   public void snapshotNow() {
-    bytesSinceSnapshot = Long.MAX_VALUE / 2;
-    maybeSnapshot();
+    snapshots.takeSoon();
   }
 
   /** Traces the core from now on; slow. */
@@ -324,7 +335,7 @@ public final class Replica {
       return;
     }
     stopped = why;
-    RaftException told = stoppedException();
+    RaftException told = whyOut();
     pending.failAll(proposal -> new RaftException.Unknown("this node stopped: " + why, why));
     reads.failAll(told);
     operations.failAll(told);
@@ -334,8 +345,14 @@ public final class Replica {
     onStop.accept(why);
   }
 
-  private RaftException stoppedException() {
-    return new RaftException.Stopped(String.valueOf(stopped), stopped);
+  private boolean isOut() {
+    return stopped != null || removal.isRemoved();
+  }
+
+  private RaftException whyOut() {
+    return stopped == null
+        ? RaftException.Refused.removed()
+        : new RaftException.Stopped(String.valueOf(stopped), stopped);
   }
 
   private void storageFailed() {
@@ -406,7 +423,7 @@ public final class Replica {
     operations.restored(mark, ticker.nanos());
     wantedIndex = mark.index();
     handedIndex = mark.index();
-    bytesSinceSnapshot = 0;
+    snapshots.restored();
     applying.restore(mark, vault);
     runReads();
   }
@@ -464,36 +481,8 @@ public final class Replica {
       operations.agreed(batch, ticker.nanos());
     }
     applying.apply(works, bytes);
-    bytesSinceSnapshot += bytes;
-    runReads();
-    maybeSnapshot();
-  }
 
-  private void maybeSnapshot() {
-    if (snapshotting
-        || stopped != null
-        || bytesSinceSnapshot < config.snapshotBytes()
-        || handedIndex <= core.status().snapshot().index()) {
-      return;
-    }
-    Membership members = core.membershipAt(handedIndex);
-    if (members.voters().isEmpty()) {
-      // A node that is joining does not know the membership before its first configuration entry.
-      return;
-    }
-    snapshotting = true;
-    bytesSinceSnapshot = 0;
-    SnapshotMark mark = new SnapshotMark(handedIndex, core.termAt(handedIndex), members);
-    applying.snapshot(
-        mark,
-        vault,
-        saved -> {
-          snapshotting = false;
-          // A newer snapshot may have been received from the leader meanwhile.
-          if (saved && stopped == null && mark.index() > core.status().snapshot().index()) {
-            store.snapshotTaken(mark);
-            step(new Input.SnapshotTaken(mark));
-          }
-        });
+    runReads();
+    snapshots.applied(bytes);
   }
 }

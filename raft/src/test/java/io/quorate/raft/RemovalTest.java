@@ -1,0 +1,45 @@
+package io.quorate.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.raft.membership.MembershipChange;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node goes on running after it was removed from its group. */
+@Timeout(120)
+final class RemovalTest {
+  @TempDir Path root;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"follower", "leader", "learner", "stopped"})
+  void it_refuses_its_callers_until_it_is_added_again(String kind) {
+    try (Group group = Group.of(root, 1, 2, 3)) {
+      group.put("first");
+      group.settled(1);
+      long id = (kind.equals("leader") ? group.leader() : group.follower()).self();
+      if (kind.equals("learner")) {
+        group.change(new MembershipChange.AddLearner(id));
+      }
+      if (kind.equals("stopped")) {
+        group.stop(id);
+      }
+      group.change(new MembershipChange.Remove(id));
+      RaftNode node = kind.equals("stopped") ? group.start(id) : group.node(id);
+      group.put("second");
+      assertThatThrownBy(() -> Group.get(node.read(() -> 0).orTimeout(30, TimeUnit.SECONDS)))
+          .isInstanceOfSatisfying(
+              RaftException.Refused.class, refused -> assertThat(refused.isRemoved()).isTrue());
+      assertThatThrownBy(() -> Group.get(node.propose(new byte[1])))
+          .hasMessageContaining("removed");
+      group.change(new MembershipChange.AddLearner(id));
+      Group.until(
+          "it reads again", () -> node.read(() -> true).exceptionally(refused -> false).join());
+    }
+  }
+}
