@@ -43,7 +43,6 @@
     <atomikos.version>6.0.0</atomikos.version>
     <bitronix.version>2.1.4</bitronix.version>
     <narayana.version>7.3.4.Final</narayana.version>
-    <agroal.version>3.2.1</agroal.version>
     <jetcd.version>0.8.7</jetcd.version>
     <curator.version>5.9.0</curator.version>
     <vertx.version>5.0.7</vertx.version>

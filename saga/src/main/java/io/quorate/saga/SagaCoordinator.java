@@ -8,12 +8,16 @@ import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.Standing;
+import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.runtime.CoordinatorState;
 import io.quorate.core.tx.runtime.Operator;
+import io.quorate.core.tx.runtime.OutcomeFutures;
 import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.core.tx.runtime.TransactionReader;
 import io.quorate.core.tx.runtime.TransactionRuntime;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -43,9 +47,9 @@ public final class SagaCoordinator implements AutoCloseable {
   private static final int INPUT_BYTES_MAX = LogRecord.BODY_BYTES_MAX - 1024;
 
   private final TransactionLog log;
-  private final TransactionRuntime runtime;
+  private final SagaRuntime runtime;
 
-  private SagaCoordinator(TransactionLog log, TransactionRuntime runtime) {
+  private SagaCoordinator(TransactionLog log, SagaRuntime runtime) {
     this.log = log;
     this.runtime = runtime;
   }
@@ -66,11 +70,40 @@ public final class SagaCoordinator implements AutoCloseable {
   public static SagaCoordinator open(
       TransactionLog log, RuntimeConfig config, SagaDefinition<?>... sagas)
       throws EpochHeldException {
+    return new SagaCoordinator(
+        log, new SagaRuntime.Local(TransactionRuntime.open(log, protocols(sagas), config)));
+  }
+
+  /** As {@link #join(JoinableLog, RuntimeConfig, SagaDefinition[])}, with the defaults. */
+  public static SagaCoordinator join(JoinableLog log, SagaDefinition<?>... sagas) {
+    return join(log, RuntimeConfig.defaults(), sagas);
+  }
+
+  /**
+   * Becomes one of several instances on a log, and returns at once. Each starts sagas and reads
+   * their outcomes; the one that {@link #holdsLog} runs them, and another takes over when it stops.
+   *
+   * <p>In the others, a start waits for one commit and may fail with {@link
+   * io.quorate.core.tx.log.IndeterminateException}: start it again. {@link #cancel} and {@link
+   * #operator} throw {@link io.quorate.core.tx.runtime.CoordinatorStoppedException} there, which
+   * names the holder.
+   */
+  public static SagaCoordinator join(
+      JoinableLog log, RuntimeConfig config, SagaDefinition<?>... sagas) {
+    return new SagaCoordinator(
+        requireNonNull(log, "log"), new JoinedRuntime(log, config, protocols(sagas)));
+  }
+
+  private static List<? extends TransactionProtocol<?>> protocols(SagaDefinition<?>... sagas) {
     if (sagas.length == 0) {
       throw new IllegalArgumentException("sagas: none (expected: at least one definition)");
     }
-    var protocols = Arrays.stream(sagas).map(SagaDefinition::protocol).toList();
-    return new SagaCoordinator(log, TransactionRuntime.open(log, protocols, config));
+    return Arrays.stream(sagas).map(SagaDefinition::protocol).toList();
+  }
+
+  /** Whether the sagas run in this instance now. */
+  public boolean holdsLog() {
+    return runtime.local().filter(TransactionRuntime::isRunning).isPresent();
   }
 
   /**
@@ -106,19 +139,25 @@ public final class SagaCoordinator implements AutoCloseable {
     return await(id, runAsync(saga, id, input), wait);
   }
 
-  /** As {@link #run}, without waiting; what {@code run} throws completes the future. */
+  /**
+   * As {@link #run}, without waiting; what {@code run} throws completes the future. Cancelling the
+   * future ends the wait, not the saga.
+   */
   public <I> CompletableFuture<Outcome<SagaResults>> runAsync(
       SagaDefinition<I> saga, TxId id, I input) {
     byte[] encoded = encode(saga, id, input);
-    return runtime.start(saga.id(), id, encoded).thenApply(SagaCoordinator::decoded);
+    return OutcomeFutures.mapped(runtime.start(saga.id(), id, encoded), SagaCoordinator::decoded);
   }
 
   /**
    * Starts a saga with the caller's own local transaction: it runs if, and only if, that commits.
-   * The connection must be to the database that holds this coordinator's log.
+   * The connection must be to the database that holds this coordinator's log. If the id is known
+   * with the same definition and input, nothing is added. Under Spring's {@code Transactional},
+   * which commits after a checked exception, use {@link #startWithin}.
    *
    * @throws UnsupportedOperationException when the log is not one that can be joined
-   * @throws SequenceConflictException when the id is known already
+   * @throws io.quorate.core.tx.runtime.ReusedIdException when the id belongs to another saga
+   * @throws SequenceConflictException never; declared for callers that catch it
    * @throws SQLException when a statement fails; roll back
    */
   public <I> void enlist(SagaDefinition<I> saga, TxId id, I input, Connection callersTransaction)
@@ -129,7 +168,27 @@ public final class SagaCoordinator implements AutoCloseable {
               .formatted(log.getClass().getSimpleName()));
     }
     byte[] encoded = encode(saga, id, input);
-    joinable.append(callersTransaction, saga.protocol().enlist(id, encoded, log.now()));
+    try {
+      joinable.append(callersTransaction, saga.protocol().enlist(id, encoded, log.now()));
+    } catch (SequenceConflictException exists) {
+      TransactionReader.requireSame(
+          saga.protocol(), id, joinable.readWithin(callersTransaction, id), encoded);
+    }
+  }
+
+  /**
+   * As {@link #enlist}, with unchecked exceptions only, after which frameworks roll back.
+   *
+   * @throws LogUnavailableException when a statement fails
+   */
+  public <I> void startWithin(
+      SagaDefinition<I> saga, TxId id, I input, Connection callersTransaction) {
+    try {
+      enlist(saga, id, input, callersTransaction);
+    } catch (SQLException | SequenceConflictException failed) {
+      throw new LogUnavailableException(
+          "saga " + id + " was not begun: " + failed.getMessage(), failed);
+    }
   }
 
   private static <I> byte[] encode(SagaDefinition<I> saga, TxId id, I input) {
@@ -142,7 +201,7 @@ public final class SagaCoordinator implements AutoCloseable {
     return encoded;
   }
 
-  private static Outcome<SagaResults> await(
+  private Outcome<SagaResults> await(
       TxId id,
       CompletableFuture<Outcome<SagaResults>> answer,
       @org.jspecify.annotations.Nullable Duration wait)
@@ -150,10 +209,10 @@ public final class SagaCoordinator implements AutoCloseable {
     try {
       return wait == null ? answer.get() : answer.get(wait.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException notYet) {
-      return new Outcome.Pending<>(id, Outcome.Direction.UNDECIDED, List.of());
+      return stopWaiting(id, answer);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return new Outcome.Pending<>(id, Outcome.Direction.UNDECIDED, List.of());
+      return stopWaiting(id, answer);
     } catch (ExecutionException failed) {
       switch (failed.getCause()) {
         case LogFullException full -> throw full;
@@ -161,6 +220,15 @@ public final class SagaCoordinator implements AutoCloseable {
         case null, default -> throw new CompletionException(failed.getCause());
       }
     }
+  }
+
+  private Outcome<SagaResults> stopWaiting(
+      TxId id, CompletableFuture<Outcome<SagaResults>> answer) {
+    OutcomeFutures.abandon(answer);
+    return runtime
+        .local()
+        .map(local -> decoded(local.pending(id)))
+        .orElseGet(() -> new Outcome.Pending<>(id, Outcome.Direction.UNDECIDED, List.of()));
   }
 
   private static Outcome<SagaResults> decoded(Outcome<byte[]> outcome) {
@@ -189,17 +257,17 @@ public final class SagaCoordinator implements AutoCloseable {
    *     IllegalArgumentException} when the log does not know the id
    */
   public CompletableFuture<Standing> cancel(TxId id, String reason) {
-    return runtime.cancel(id, reason);
+    return runtime.requireLocal().cancel(id, reason);
   }
 
   /** Looks for sagas that were added by other processes now, instead of at the next poll. */
   public void nudge() {
-    runtime.nudge();
+    runtime.local().ifPresent(TransactionRuntime::nudge);
   }
 
   /** The operator API of this coordinator. */
   public Operator operator() {
-    return runtime.operator();
+    return runtime.requireLocal().operator();
   }
 
   /** The present state, and why; a listener ({@link RuntimeConfig#watchedBy}) gets every change. */
@@ -213,7 +281,7 @@ public final class SagaCoordinator implements AutoCloseable {
    * TransactionRuntime}.
    */
   public boolean isRunning() {
-    return runtime.isRunning();
+    return state().status() != CoordinatorState.Status.STOPPED;
   }
 
   /** Stops; see {@link TransactionRuntime#close()}. The log stays open. */

@@ -4,8 +4,10 @@ import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.machine.Resolution;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,13 @@ sealed interface SagaFact {
   record Outline(String step, StepKind kind, boolean locks, Set<String> after) {
     public Outline {
       after = Set.copyOf(after);
+    }
+
+    String inWords() {
+      return kind.name().toLowerCase(Locale.ROOT)
+          + (locks ? " with a lock" : "")
+          + " after "
+          + new TreeSet<>(after);
     }
   }
 

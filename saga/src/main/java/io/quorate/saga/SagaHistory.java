@@ -6,6 +6,7 @@ import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.Recovery;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,7 +55,12 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     if (migrated != null) {
       requireNothingThatCouldStillFail(state);
     }
-    SagaTurn<I> turn = new SagaTurn<>(asked(state), recovery.now());
+    boolean isFirstStart = lastSeq == 0 && recovery.history().getFirst().due() != null;
+    SagaTurn<I> turn =
+        new SagaTurn<>(asked(state, isFirstStart, recovery.afterCrash()), recovery.now());
+    if (isFirstStart) {
+      turn.markFirstStart();
+    }
     if (migrated != null) {
       turn.write(migrated);
     }
@@ -71,12 +77,19 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   /**
    * An earlier coordinator may have called these steps, and its calls may still be on their way.
    */
-  private static <I> SagaState<I> asked(SagaState<I> state) {
+  private static <I> SagaState<I> asked(
+      SagaState<I> state, boolean isFirstStart, boolean afterCrash) {
     SagaLedger seen = state.ledger();
+    boolean mayHaveLostAnswers =
+        !isFirstStart
+            && (afterCrash || seen.resumed())
+            && seen.began().durability() == Durability.START_DURABLE;
     if (seen.forward() && seen.ended() == null) {
       for (Step<I, ?> step : state.definition().steps()) {
         if (state.mayRun(step.name())) {
-          seen = seen.asked(step.name());
+          seen = seen.asked(step.name(), isFirstStart);
+        } else if (mayHaveLostAnswers) {
+          seen = seen.perhapsCalled(step.name());
         }
       }
     }
@@ -91,12 +104,15 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       throws UnreadableHistoryException {
     int version = definition.id().version();
     if (ledger.version() == version) {
-      requireKnown(definition, ledger.steps().keySet());
+      if (ledger.ended() == null) {
+        requireKnown(definition, ledger.steps().keySet());
+        requireSameOutline(definition);
+      }
       return null;
     }
     Migration<?> migration = definition.migrations().get(ledger.version());
     if (migration == null) {
-      throw new UnreadableHistoryException(
+      throw UnreadableHistoryException.notRegistered(
           "saga %s follows version %d of \"%s\"; version %d is registered and has no migration from it"
               .formatted(tx, ledger.version(), id.name(), version));
     }
@@ -167,6 +183,29 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       throw new UnreadableHistoryException(
           "saga %s has run steps %s, which %s does not have %s: raise the version when steps change"
               .formatted(tx, unknown, definition.id(), definition.shape().names()));
+    }
+  }
+
+  /**
+   * A step that is new, gone, moved or of another kind could decide about what is final already.
+   */
+  private void requireSameOutline(SagaDefinition<?> definition) throws UnreadableHistoryException {
+    Map<String, SagaFact.Outline> before = new LinkedHashMap<>();
+    ledger.began().outline().forEach(step -> before.put(step.step(), step));
+    List<String> differences = new ArrayList<>();
+    for (SagaFact.Outline now : definition.shape().outline()) {
+      SagaFact.Outline was = before.remove(now.step());
+      if (was == null) {
+        differences.add(now.step() + " is new");
+      } else if (!was.equals(now)) {
+        differences.add("%s was %s and is %s".formatted(now.step(), was.inWords(), now.inWords()));
+      }
+    }
+    before.keySet().forEach(step -> differences.add(step + " is gone"));
+    if (!differences.isEmpty()) {
+      throw new UnreadableHistoryException(
+          "saga %s began with other steps than %s has now: %s (expected: the former steps under this version, and the new ones under a higher one)"
+              .formatted(tx, definition.id(), String.join("; ", differences)));
     }
   }
 

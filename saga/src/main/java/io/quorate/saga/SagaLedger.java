@@ -84,8 +84,13 @@ record SagaLedger(
   }
 
   /** The step may have been called by an earlier coordinator; kept in memory only. */
-  SagaLedger asked(String step) {
-    return with(step, step(step).asked());
+  SagaLedger asked(String step, boolean isFirstStart) {
+    return with(step, step(step).asked(isFirstStart));
+  }
+
+  /** Lost answers may have led an earlier coordinator as far as this step; kept in memory only. */
+  SagaLedger perhapsCalled(String step) {
+    return with(step, step(step).perhapsCalled());
   }
 
   private SagaLedger with(String step, StepState state) {
@@ -135,7 +140,16 @@ record SagaLedger(
       String name = migrated.names().getOrDefault(old, old);
       StepState state = renamed.getOrDefault(name, StepState.NEW);
       renamed.put(
-          name, new StepState(state.status(), 0, null, null, state.detail(), state.locked(), true));
+          name,
+          new StepState(
+              state.status(),
+              0,
+              null,
+              null,
+              state.detail(),
+              state.locked(),
+              true,
+              state.wasCalled()));
     }
     SagaFact.Began now =
         new SagaFact.Began(

@@ -3,10 +3,10 @@ package io.quorate.saga;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
-import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Transition;
 import io.quorate.core.tx.machine.TxEvent;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -215,8 +215,20 @@ final class SagaPlan<I> {
     return person;
   }
 
-  /** The calls still out, for people. */
+  /** The steps whose calls are out or are to be made again, for people. */
   static List<String> waitingFor(SagaState<?> state) {
-    return state.inFlight().values().stream().map(Call::ref).map(ref -> ref.branch()).toList();
+    Set<String> steps = new LinkedHashSet<>(state.inFlight().keySet());
+    steps.addAll(state.polls().keySet());
+    steps.addAll(state.lockWaits().keySet());
+    state
+        .ledger()
+        .steps()
+        .forEach(
+            (name, step) -> {
+              if (step.retryAt() != null || (state.ledger().forward() && state.mayRun(name))) {
+                steps.add(name);
+              }
+            });
+    return List.copyOf(steps);
   }
 }

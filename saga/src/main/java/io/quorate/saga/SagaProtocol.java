@@ -2,6 +2,7 @@ package io.quorate.saga;
 
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
@@ -13,7 +14,6 @@ import io.quorate.core.tx.machine.Decision;
 import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.Recovery;
-import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.ResolutionRefusedException;
 import io.quorate.core.tx.machine.Standing;
@@ -21,12 +21,15 @@ import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.machine.Transition;
 import io.quorate.core.tx.machine.TxEvent;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
+import io.quorate.core.tx.remote.RepeatedCalls;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 
 /**
  * A saga definition as a pure protocol. Each transition records what became known as facts; then
@@ -136,7 +139,7 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
   public Transition<SagaState<I>> step(
       SagaState<I> state, Input input, Map<String, TxId> busyLocks) {
     if (state.ledger().ended() != null) {
-      if (input instanceof Input.Resolve) {
+      if (input instanceof Input.Resolve || input instanceof Input.Request) {
         throw new ResolutionRefusedException(
             "transaction %s has ended; there is nothing left to decide".formatted(state.tx()));
       }
@@ -158,10 +161,7 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
         }
         plan.decide("cancelled: " + reason);
       }
-      case Input.Request request ->
-          throw new RequestRefusedException(
-              "transaction %s: a saga takes no requests; its steps are defined before it begins"
-                  .formatted(state.tx()));
+      case Input.Request request -> new SagaResolution<>(turn, plan).takeRequest(request.body());
       case Input.Resolve resolve -> new SagaResolution<>(turn, plan).take(resolve.resolution());
     }
     return plan.advance();
@@ -193,23 +193,53 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
   }
 
   @Override
+  public Input withResult(Resolution resolution, byte[] result, Instant now) {
+    return SagaResolution.request(resolution, result, now);
+  }
+
+  @Override
+  public boolean isSameInput(byte[] first, byte[] second) {
+    return definition.input().isSame(first, second);
+  }
+
+  @Override
+  public Optional<Semaphore> slots(SagaState<I> state, Call call) {
+    return state.definitionOf(call.ref().branch()).slots();
+  }
+
+  @Override
+  public boolean isWanted(SagaState<I> state, Call call) {
+    return call.ref().phase() != Phase.TRY || state.ledger().forward();
+  }
+
+  @Override
   public Verdict perform(SagaState<I> state, Call call) {
+    return perform(state, call, thrown -> {});
+  }
+
+  @Override
+  public Verdict perform(SagaState<I> state, Call call, Consumer<Throwable> failed) {
     Step<I, ?> step = state.definitionOf(call.ref().branch());
     try {
-      return perform(state, call, step);
+      return call.ref().phase() == Phase.TRY && state.step(step.name()).wasCalled()
+          ? RepeatedCalls.run(call.ref(), () -> run(state, call, step))
+          : run(state, call, step);
     } catch (Refusal refusal) {
       return new Verdict.No(String.valueOf(refusal.getMessage()));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
+      failed.accept(interrupted);
       return new Verdict.Unknown("interrupted");
     } catch (Throwable thrown) {
-      return step.refuses(thrown)
-          ? new Verdict.No(thrown.toString())
-          : new Verdict.Unknown(thrown.toString());
+      if (step.refuses(thrown)) {
+        return new Verdict.No(thrown.toString());
+      }
+      failed.accept(thrown);
+      return new Verdict.Unknown(thrown.toString());
     }
   }
 
-  private <R> Verdict perform(SagaState<I> state, Call call, Step<I, R> step) throws Exception {
+  private <R> Verdict run(SagaState<I> state, Call call, Step<I, R> step) throws Exception {
     StepContext context = new Context(state, call.ref());
     return switch (call.ref().phase()) {
       case TRY -> checked(step, step.act(context, state.input()));
@@ -227,7 +257,7 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
    * An answer whose result cannot be decoded, such as a proxy's page, proves nothing: if it were
    * logged, a later step or the compensation would fail on it for ever.
    */
-  private static Verdict checked(Step<?, ?> step, Verdict verdict) {
+  static Verdict checked(Step<?, ?> step, Verdict verdict) {
     if (!(verdict instanceof Verdict.Ok(byte[] result))) {
       return verdict;
     }

@@ -20,9 +20,9 @@ import java.time.Duration;
  *   Ongoing     ask again            ask again            ask again
  * </pre>
  *
- * <p>An action that answers when the saga is already being undone is undone if it is done or
- * unknown. A compensation is retried while its outcome is unknown, then parked; if it is refused,
- * it is parked at once.
+ * <p>A step whose earlier call may still be in progress is parked, not undone. An action that
+ * answers when the saga is already being undone is undone if it is done or unknown. A compensation
+ * is retried while its outcome is unknown, then parked; if it is refused, it is parked at once.
  */
 final class SagaReply<I> {
   private static final Duration POLL_MIN = Duration.ofMillis(10);
@@ -61,7 +61,7 @@ final class SagaReply<I> {
       case Verdict.Ok(byte[] result) -> done(step, result);
       case Verdict.No(String reason) -> {
         if (step.kind() == StepKind.RETRIABLE) {
-          again(call, step, step.retry(), "refused: " + reason);
+          again(call, step, step.retry(), new Verdict.Unknown("refused: " + reason));
         } else if (mayHaveBeenHeardBefore(step)) {
           plan.decide(step.name() + " refused: " + reason);
         } else {
@@ -75,7 +75,7 @@ final class SagaReply<I> {
           plan.refuse(step, "conflict: " + fact);
         }
       }
-      case Verdict.Unknown(String cause) -> again(call, step, step.retry(), cause);
+      case Verdict.Unknown unknown -> again(call, step, step.retryAfter(unknown), unknown);
       case Verdict.Ongoing(Duration pollAfter) -> poll(call, step, pollAfter);
     }
   }
@@ -121,22 +121,26 @@ final class SagaReply<I> {
       case Verdict.No(String reason) -> park(call, step, "compensation refused: " + reason);
       case Verdict.Conflict(String fact) ->
           turn.note(new SagaFact.Conflicted(step.name(), Phase.CANCEL, fact));
-      case Verdict.Unknown(String cause) -> again(call, step, step.undoRetry(), cause);
+      case Verdict.Unknown unknown -> again(call, step, step.undoRetry(), unknown);
       case Verdict.Ongoing(Duration pollAfter) -> poll(call, step, pollAfter);
     }
   }
 
-  private void again(Call call, Step<I, ?> step, Retry retry, String cause) {
+  private void again(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown answer) {
+    String cause = answer.cause();
     int attempt = call.ref().attempt();
     if (retry.allowsAfter(attempt)) {
       Duration pause =
-          retry.pauseAfter(attempt, turn.tx().value().hashCode() * 31L + step.name().hashCode());
+          answer.pause(
+              retry.pauseAfter(
+                  attempt, turn.tx().value().hashCode() * 31L + step.name().hashCode()));
       turn.note(
           new SagaFact.Tried(
               step.name(), call.ref().phase(), attempt, turn.now().plus(pause), cause));
       turn.emit(new TxEvent.RetryScheduled(turn.tx(), call.ref(), pause, cause));
     } else if (call.ref().phase() == Phase.TRY
         && step.kind() == StepKind.COMPENSATABLE
+        && !answer.isInProgress()
         && !turn.state().replaying()) {
       turn.note(new SagaFact.Tried(step.name(), Phase.TRY, attempt, turn.now(), cause));
       plan.decide(

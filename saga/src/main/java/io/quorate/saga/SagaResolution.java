@@ -1,8 +1,14 @@
 package io.quorate.saga;
 
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.machine.Input;
+import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.ResolutionRefusedException;
 import io.quorate.core.tx.machine.TxEvent;
+import io.quorate.core.tx.machine.UnreadableHistoryException;
+import java.time.Instant;
+import java.util.List;
 
 /**
  * What an operator may decide.
@@ -56,6 +62,38 @@ final class SagaResolution<I> {
         case UNDO -> plan.decide("undone by " + resolution.by() + ": " + resolution.why());
       }
     }
+  }
+
+  /** The request by which an operator takes a step as done and gives its result. */
+  static Input request(Resolution resolution, byte[] result, Instant now) {
+    List<SagaFact> facts =
+        List.of(
+            new SagaFact.Resolved(resolution, now), new SagaFact.Done(resolution.branch(), result));
+    return new Input.Request(FactCodec.encode(new byte[0], facts), now);
+  }
+
+  /** Takes what {@link #request} has made; a saga knows no other request. */
+  void takeRequest(byte[] body) {
+    List<SagaFact> facts;
+    try {
+      facts = FactCodec.decode(body, 0);
+    } catch (UnreadableHistoryException another) {
+      facts = List.of();
+    }
+    if (!(facts.size() == 2
+        && facts.getFirst() instanceof SagaFact.Resolved resolved
+        && facts.getLast() instanceof SagaFact.Done done)) {
+      throw new RequestRefusedException(
+          "transaction %s: a saga takes no requests; its steps are defined before it begins"
+              .formatted(turn.tx()));
+    }
+    Resolution resolution = resolved.resolution();
+    Verdict checked = SagaProtocol.checked(step(resolution), new Verdict.Ok(done.result()));
+    if (checked instanceof Verdict.Unknown(String cause)) {
+      throw refused(resolution, cause);
+    }
+    take(resolution);
+    turn.note(new SagaFact.Done(resolution.branch(), ((Verdict.Ok) checked).result()));
   }
 
   private Step<I, ?> step(Resolution resolution) {

@@ -18,7 +18,7 @@ public final class SagaResults {
 
   /**
    * What {@code step} returned; empty for a step that is not part of the saga, was taken as done by
-   * hand, or returns nothing.
+   * hand without a result, or returns nothing.
    */
   public <R> Optional<R> of(Step<?, R> step) {
     byte[] bytes = results.get(step.name());

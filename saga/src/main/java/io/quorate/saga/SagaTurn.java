@@ -31,6 +31,7 @@ final class SagaTurn<I> {
   private final List<Effect> effects = new ArrayList<>();
   private final Set<String> locks = new LinkedHashSet<>();
   private SagaState<I> state;
+  private boolean isFirstStart;
 
   SagaTurn(SagaState<I> state, Instant now) {
     this(state, now, new byte[0]);
@@ -57,6 +58,13 @@ final class SagaTurn<I> {
   /** A fact that is part of the state already and has to be written. */
   void write(SagaFact fact) {
     facts.add(fact);
+  }
+
+  /**
+   * Writes a forced record before any call, even one without facts: it shows that calls were made.
+   */
+  void markFirstStart() {
+    isFirstStart = true;
   }
 
   void note(SagaFact fact) {
@@ -139,7 +147,7 @@ final class SagaTurn<I> {
   Transition<SagaState<I>> finish(@Nullable Instant wakeAt, boolean stuck) {
     List<LogRecord> records = List.of();
     int seq = state.seq();
-    if (!facts.isEmpty()) {
+    if (!facts.isEmpty() || (isFirstStart && !state.inFlight().isEmpty())) {
       seq++;
       records = List.of(record(seq, wakeAt, stuck));
     }
@@ -157,7 +165,9 @@ final class SagaTurn<I> {
         state.tx(),
         seq,
         kind,
-        facts.stream().anyMatch(this::forced) ? LogRecord.Force.FORCED : LogRecord.Force.LAZY,
+        isFirstStart || facts.stream().anyMatch(this::forced)
+            ? LogRecord.Force.FORCED
+            : LogRecord.Force.LAZY,
         waits ? wakeAt : null,
         locks,
         FactCodec.encode(bodyPrefix, facts));

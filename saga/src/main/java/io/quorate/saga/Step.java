@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class Step<I, R> {
 
   /**
-   * Does the step's work. May block; is interrupted when its time is up. Must be idempotent by key.
+   * Does the step's work. May block; is interrupted when its time is up, and when the saga is
+   * cancelled or passes its deadline. Must be idempotent by key.
    */
   @FunctionalInterface
   public interface Action<I, R> {
@@ -85,6 +87,7 @@ public final class Step<I, R> {
 
   private static final Retry ACTION_RETRY =
       Retry.exponential(Duration.ofMillis(50), Duration.ofSeconds(5)).attempts(3);
+  private static final Retry PATIENT_RETRY = ACTION_RETRY.attempts(20);
   private static final Retry MUST_SUCCEED_RETRY = Retry.forever().attempts(30);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration WAIT_MAX = Duration.ofDays(30);
@@ -103,7 +106,8 @@ public final class Step<I, R> {
       Duration timeout,
       @Nullable Function<I, String> lock,
       Duration lockWait,
-      Set<Class<? extends Throwable>> refusals) {}
+      Set<Class<? extends Throwable>> refusals,
+      Optional<Semaphore> slots) {}
 
   private Step(
       String name,
@@ -128,14 +132,26 @@ public final class Step<I, R> {
       @Nullable UndoCall<I, R> compensation) {
     requireName("step", name);
     requireNonNull(action, "action");
-    Retry retry = kind == StepKind.RETRIABLE ? MUST_SUCCEED_RETRY : ACTION_RETRY;
+    Retry retry =
+        switch (kind) {
+          case COMPENSATABLE -> ACTION_RETRY;
+          case PIVOT -> PATIENT_RETRY;
+          case RETRIABLE -> MUST_SUCCEED_RETRY;
+        };
     return new Step<>(
         name,
         kind,
         requireNonNull(codec, "codec"),
         action,
         compensation,
-        new Policy<>(retry, MUST_SUCCEED_RETRY, TIMEOUT, null, Duration.ofSeconds(5), Set.of()));
+        new Policy<>(
+            retry,
+            MUST_SUCCEED_RETRY,
+            TIMEOUT,
+            null,
+            Duration.ofSeconds(5),
+            Set.of(),
+            Optional.empty()));
   }
 
   static void requireName(String what, String name) {
@@ -156,7 +172,9 @@ public final class Step<I, R> {
 
   /**
    * How often the action is tried while its outcome is unknown. Default: 3 attempts from 50 ms to 5
-   * s apart; 30 attempts from 50 ms to 30 s apart for a retriable step.
+   * s apart; 20 of them, about a minute, for the pivot and while an earlier call {@linkplain
+   * Verdict.Unknown#inProgress may be in progress}; 30 attempts from 50 ms to 30 s apart for a
+   * retriable step.
    */
   public Step<I, R> retry(Retry retry) {
     requireNonNull(retry, "retry");
@@ -167,7 +185,8 @@ public final class Step<I, R> {
             policy.timeout,
             policy.lock,
             policy.lockWait,
-            policy.refusals));
+            policy.refusals,
+            policy.slots));
   }
 
   /**
@@ -184,7 +203,8 @@ public final class Step<I, R> {
             policy.timeout,
             policy.lock,
             policy.lockWait,
-            policy.refusals));
+            policy.refusals,
+            policy.slots));
   }
 
   /**
@@ -203,7 +223,8 @@ public final class Step<I, R> {
             timeout,
             policy.lock,
             policy.lockWait,
-            policy.refusals));
+            policy.refusals,
+            policy.slots));
   }
 
   /**
@@ -231,7 +252,13 @@ public final class Step<I, R> {
     }
     return with(
         new Policy<>(
-            policy.retry, policy.undoRetry, policy.timeout, lock, lockWait, policy.refusals));
+            policy.retry,
+            policy.undoRetry,
+            policy.timeout,
+            lock,
+            lockWait,
+            policy.refusals,
+            policy.slots));
   }
 
   /** Exceptions of the action that mean: refused, nothing happened. Subclasses count. */
@@ -248,7 +275,41 @@ public final class Step<I, R> {
             policy.timeout,
             policy.lock,
             policy.lockWait,
-            Set.copyOf(all)));
+            Set.copyOf(all),
+            policy.slots));
+  }
+
+  /**
+   * At most so many calls of this step, actions and compensations, run at a time in this process,
+   * in all sagas that have it. Others wait in their order; {@link #timeout(Duration)} begins after
+   * that. Default: no limit.
+   *
+   * @param calls at least 1
+   */
+  public Step<I, R> atMost(int calls) {
+    if (calls < 1) {
+      throw new IllegalArgumentException(
+          "step %s: atMost: %d (expected: >= 1)".formatted(name, calls));
+    }
+    return with(
+        new Policy<>(
+            policy.retry,
+            policy.undoRetry,
+            policy.timeout,
+            policy.lock,
+            policy.lockWait,
+            policy.refusals,
+            Optional.of(new Semaphore(calls, true))));
+  }
+
+  Optional<Semaphore> slots() {
+    return policy.slots;
+  }
+
+  /** The attempts that the action has after this answer. */
+  @SuppressWarnings("ReferenceEquality") // An equal one that the application has set is no default.
+  Retry retryAfter(Verdict.Unknown answer) {
+    return answer.isInProgress() && policy.retry == ACTION_RETRY ? PATIENT_RETRY : policy.retry;
   }
 
   private Step<I, R> with(Policy<I> changed) {
@@ -284,7 +345,8 @@ public final class Step<I, R> {
             policy.timeout,
             null,
             policy.lockWait,
-            policy.refusals));
+            policy.refusals,
+            policy.slots));
   }
 
   /** The step's name in the log, unique within a saga. */

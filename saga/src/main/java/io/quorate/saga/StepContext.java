@@ -37,10 +37,18 @@ public interface StepContext {
   }
 
   /**
+   * Whether the call should stop: for code that computes and so meets no {@link
+   * InterruptedException}. Ask on the call's own thread.
+   */
+  default boolean isCancelled() {
+    return Thread.currentThread().isInterrupted();
+  }
+
+  /**
    * What an earlier step returned.
    *
    * @throws IllegalStateException when {@code step} has no result: it is not (yet) done, or was
-   *     taken as done by hand
+   *     taken as done by hand without one
    * @throws IllegalArgumentException when {@code step} is not part of this saga
    */
   <R> R result(Step<?, R> step);

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param detail the last result or error, as text for people
  * @param locked whether its lock is held
  * @param mayHaveRun whether an attempt was made whose outcome was not known
+ * @param wasCalled whether the participant may know the key of its action; false for an enlisted
+ *     saga that is taken up for the first time
  */
 record StepState(
     Status status,
@@ -21,9 +23,10 @@ record StepState(
     byte @Nullable [] result,
     String detail,
     boolean locked,
-    boolean mayHaveRun) {
+    boolean mayHaveRun,
+    boolean wasCalled) {
 
-  static final StepState NEW = new StepState(Status.IDLE, 0, null, null, "", false, false);
+  static final StepState NEW = new StepState(Status.IDLE, 0, null, null, "", false, false, false);
 
   enum Status {
     /** No answer yet. Whether it is running is known by {@link SagaState} only. */
@@ -71,26 +74,31 @@ record StepState(
   }
 
   StepState to(Status next, String why) {
-    return new StepState(next, 0, null, result, why, locked, mayHaveRun);
+    return new StepState(next, 0, null, result, why, locked, mayHaveRun, wasCalled);
   }
 
   StepState done(byte @Nullable [] value) {
-    return new StepState(Status.DONE, 0, null, value, "", locked, mayHaveRun);
+    return new StepState(Status.DONE, 0, null, value, "", locked, mayHaveRun, wasCalled);
   }
 
   StepState tried(int attempt, Instant next, String cause) {
-    return new StepState(status, attempt, next, result, cause, locked, true);
+    return new StepState(status, attempt, next, result, cause, locked, true, true);
   }
 
-  StepState asked() {
-    return new StepState(status, attempts, retryAt, result, detail, locked, true);
+  StepState asked(boolean isFirstStart) {
+    return new StepState(
+        status, attempts, retryAt, result, detail, locked, true, wasCalled || !isFirstStart);
   }
 
   StepState parked(Status next, int attempted, String why) {
-    return new StepState(next, attempted, null, result, why, locked, mayHaveRun);
+    return new StepState(next, attempted, null, result, why, locked, true, true);
   }
 
   StepState withLock() {
-    return new StepState(status, attempts, retryAt, result, detail, true, mayHaveRun);
+    return new StepState(status, attempts, retryAt, result, detail, true, mayHaveRun, wasCalled);
+  }
+
+  StepState perhapsCalled() {
+    return new StepState(status, attempts, retryAt, result, detail, locked, mayHaveRun, true);
   }
 }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
-import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.core.tx.runtime.ReusedIdException;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -61,8 +61,9 @@ class EnlistTest {
         assertThat(sagas.outcome(new TxId("kept"))).as("not committed yet").isEmpty();
         c.commit();
         insert(c, "again");
-        assertThatThrownBy(() -> sagas.enlist(saga, new TxId("kept"), ORDER, c))
-            .isInstanceOf(SequenceConflictException.class);
+        sagas.enlist(saga, new TxId("kept"), ORDER, c);
+        assertThatThrownBy(() -> sagas.enlist(shop.placeOrder(), new TxId("kept"), ORDER, c))
+            .isInstanceOf(ReusedIdException.class);
         c.commit();
       }
       sagas.nudge();

@@ -10,9 +10,9 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.JoinableLog;
-import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.core.tx.runtime.ReusedIdException;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.lang.reflect.InvocationTargetException;
@@ -125,8 +125,10 @@ class PostgresCoordinatorTest {
         first.enlist(saga, new TxId("kept"), ORDER, connection);
         assertThat(first.outcome(new TxId("kept"))).as("not committed yet").isEmpty();
         connection.commit();
-        assertThatThrownBy(() -> first.enlist(saga, new TxId("kept"), ORDER, connection))
-            .isInstanceOf(SequenceConflictException.class);
+        first.enlist(saga, new TxId("kept"), ORDER, connection);
+        assertThatThrownBy(
+                () -> first.enlist(new Shop().placeOrder(), new TxId("kept"), ORDER, connection))
+            .isInstanceOf(ReusedIdException.class);
         connection.rollback();
       }
       inside.await();

@@ -11,6 +11,8 @@ import io.quorate.core.tx.commitment.BranchPlan;
 import io.quorate.core.tx.commitment.Terms;
 import io.quorate.core.tx.remote.BranchHandler;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
 
 /**
  * A participant of TCC transactions: it reserves something until the transaction is decided, then
@@ -35,15 +37,23 @@ public final class Participant<I, R> {
   private final Terms terms;
   private final Backend backend;
   private final boolean asks;
+  private final Optional<Semaphore> slots;
 
   Participant(
-      String name, Codec<I> input, Codec<R> answer, Terms terms, Backend backend, boolean asks) {
+      String name,
+      Codec<I> input,
+      Codec<R> answer,
+      Terms terms,
+      Backend backend,
+      boolean asks,
+      Optional<Semaphore> slots) {
     this.name = name;
     this.input = input;
     this.answer = answer;
     this.terms = terms;
     this.backend = backend;
     this.asks = asks;
+    this.slots = slots;
   }
 
   /**
@@ -88,7 +98,8 @@ public final class Participant<I, R> {
    * call, five attempts to reserve, and retries without limit to confirm or cancel.
    */
   public Participant<I, R> on(Terms others) {
-    return new Participant<>(name, input, answer, requireNonNull(others, "others"), backend, asks);
+    return new Participant<>(
+        name, input, answer, requireNonNull(others, "others"), backend, asks, slots);
   }
 
   /**
@@ -97,7 +108,29 @@ public final class Participant<I, R> {
    * TccConfig#leased} accept only such participants.
    */
   public Participant<I, R> asking() {
-    return new Participant<>(name, input, answer, terms, backend, true);
+    return new Participant<>(name, input, answer, terms, backend, true, slots);
+  }
+
+  /**
+   * The same with at most so many calls at a time from this process. Others wait in their order;
+   * the timeout of a call begins after that. Default: no limit.
+   *
+   * @param calls at least 1
+   */
+  public Participant<I, R> atMost(int calls) {
+    if (calls < 1) {
+      throw new IllegalArgumentException("atMost: " + calls + " (expected: >= 1)");
+    }
+    return new Participant<>(
+        name, input, answer, terms, backend, asks, Optional.of(new Semaphore(calls, true)));
+  }
+
+  Optional<Semaphore> slots() {
+    return slots;
+  }
+
+  Codec<I> input() {
+    return input;
   }
 
   /** A reservation with this participant, to be made in a transaction; named as the participant. */

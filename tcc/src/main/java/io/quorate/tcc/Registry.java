@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /** The participants of a coordinator, and the limits on callers' reservations. */
@@ -67,6 +69,16 @@ final class Registry implements Participants {
   @Override
   public Terms terms(String participant) {
     return get(participant).terms();
+  }
+
+  @Override
+  public Optional<Semaphore> slots(String participant) {
+    return get(participant).slots();
+  }
+
+  @Override
+  public boolean isSameInput(String participant, byte[] first, byte[] second) {
+    return get(participant).input().isSame(first, second);
   }
 
   @Override

@@ -22,6 +22,7 @@ import io.quorate.core.tx.remote.Inquiry;
 import io.quorate.core.tx.runtime.CoordinatorState;
 import io.quorate.core.tx.runtime.CoordinatorStoppedException;
 import io.quorate.core.tx.runtime.Operator;
+import io.quorate.core.tx.runtime.OutcomeFutures;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.core.tx.runtime.TransactionRuntime;
 import java.time.Duration;
@@ -160,8 +161,8 @@ public final class TccCoordinator implements AutoCloseable {
   /** As {@link #run}, without waiting; what {@code run} throws completes the future. */
   public CompletableFuture<Outcome<TccResults>> runAsync(
       TxId id, Duration timeout, Reservation<?>... reservations) {
-    return begin(id, timeout, reservations)
-        .thenApply(outcome -> decoded(outcome, TccResults::decode));
+    return OutcomeFutures.mapped(
+        begin(id, timeout, reservations), outcome -> decoded(outcome, TccResults::decode));
   }
 
   private CompletableFuture<Outcome<byte[]>> begin(
@@ -218,7 +219,10 @@ public final class TccCoordinator implements AutoCloseable {
                   awaited.end(id, "transaction " + id + ": its outcome is not known here"));
       decide(id, returned, work);
     }
-    return decoded(await(id, told, timeout), done -> TccResults.decode(done).value(returned));
+    // Until it is known who has begun it, the wait must go on: that caller has to give it up.
+    return decoded(
+        await(id, mine.isDone() ? answer : told, timeout),
+        done -> TccResults.decode(done).value(returned));
   }
 
   /**
@@ -290,10 +294,10 @@ public final class TccCoordinator implements AutoCloseable {
   private Outcome<byte[]> await(
       TxId id, CompletableFuture<Outcome<byte[]>> answer, Duration timeout)
       throws LogFullException {
-    if (Thread.currentThread().isInterrupted()) {
-      return new Outcome.Pending<>(id, Outcome.Direction.UNDECIDED, List.of());
-    }
     try {
+      if (Thread.currentThread().isInterrupted()) {
+        return new Outcome.Pending<>(id, Outcome.Direction.UNDECIDED, List.of());
+      }
       return answer.get(timeout.plus(config.patience()).toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException notYet) {
       return known(id);
@@ -306,6 +310,8 @@ public final class TccCoordinator implements AutoCloseable {
         case RuntimeException cause -> throw cause;
         case null, default -> throw new CompletionException(failed.getCause());
       }
+    } finally {
+      OutcomeFutures.abandon(answer);
     }
   }
 

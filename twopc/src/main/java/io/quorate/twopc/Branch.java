@@ -3,6 +3,7 @@ package io.quorate.twopc;
 import io.quorate.core.tx.Verdict;
 import java.sql.Connection;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One branch of a transaction, in the process that has its connection. Used by one thread at a
@@ -24,13 +25,27 @@ interface Branch {
    */
   Connection connection() throws SQLException;
 
+  /** Its connection; {@code null} for a resource that the application has enlisted itself. */
+  @Nullable EnlistedConnection pinned();
+
+  /** Whether neither phase has begun. */
+  boolean isWorking();
+
   /**
-   * Ends it if it has written nothing.
+   * Whether it has written nothing. It then keeps its locks until {@link #release}.
    *
-   * @return whether it has ended; false also where the participant cannot tell
+   * @return false also where the participant cannot tell
    * @throws SQLException it can never be committed: a statement failed, for example
    */
-  boolean endIfIdle() throws SQLException;
+  default boolean hasOnlyRead() throws SQLException {
+    return false;
+  }
+
+  /** Ends it if it {@link #hasOnlyRead}. Idempotent; any thread. */
+  default void release(boolean commit) {}
+
+  /** Gives the connection of a prepared branch back, if any other one can end it. */
+  default void detach() {}
 
   /**
    * Whether it is known, without asking the database, to have written. False does not say that it
@@ -43,7 +58,7 @@ interface Branch {
   /**
    * First phase.
    *
-   * @return {@link #NOTHING} where it has only read, and has ended
+   * @return {@link #NOTHING} where it has only read
    */
   Verdict prepare();
 

@@ -53,6 +53,15 @@ final class Branches implements Participants {
     return participants.values();
   }
 
+  boolean hasXa() {
+    for (Participant each : participants.values()) {
+      if (each.store() instanceof XaStore) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   boolean knows(Participant participant) {
     return participants.get(participant.name()) == participant;
   }
@@ -118,7 +127,7 @@ final class Branches implements Participants {
           at == null
               ? new Verdict.Unknown("no such participant")
               : at.store().readBack(plan.input());
-      return Part.undone(fate);
+      return ref.phase() == Phase.CONFIRM ? EnlistedBranch.done(fate) : EnlistedBranch.undone(fate);
     }
     byte[] evidence = held == null ? plan.input() : held;
     return finish(new BranchId(ref.tx(), plan.name()), name, ref, evidence);

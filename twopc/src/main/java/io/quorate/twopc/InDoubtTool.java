@@ -140,7 +140,7 @@ public final class InDoubtTool {
   /** Prints what a database holds prepared; returns how many of these belong to the log. */
   private int list(Participant participant) throws SQLException {
     int ours = 0;
-    for (Store.Prepared found : participant.store().prepared()) {
+    for (ResourceManager.Prepared found : participant.store().prepared()) {
       String fate = fate(found);
       ours += fate.equals("foreign") ? 0 : 1;
       out.printf("%s %s since=%s %s%n", participant, found.globalId(), found.since(), fate);
@@ -149,7 +149,7 @@ public final class InDoubtTool {
   }
 
   /** How a coordinator would end it. */
-  private String fate(Store.Prepared found) {
+  private String fate(ResourceManager.Prepared found) {
     BranchId id = found.id();
     TxNames names = new TxNames(name, Epoch.NONE);
     if (id == null || !names.isOurs(id.tx())) {
@@ -165,7 +165,7 @@ public final class InDoubtTool {
     }
     Branches any = new Branches(List.of(participants), Duration.ofSeconds(1));
     try {
-      return Commitment.protocol(Ending.PROTOCOL, Registration.LAZY, any)
+      return Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, any)
           .standing(new Recovery(history, Epoch.NONE, log.now(), true))
           .direction();
     } catch (UnreadableHistoryException other) {

@@ -13,10 +13,10 @@ import javax.sql.XADataSource;
  */
 public final class Participant {
   private final String name;
-  private final Store store;
+  private final ResourceManager store;
   private final boolean last;
 
-  private Participant(String name, Store store, boolean last) {
+  private Participant(String name, ResourceManager store, boolean last) {
     if (!BranchId.BRANCH.matcher(requireNonNull(name, "name")).matches()) {
       throw new IllegalArgumentException(
           "name: \"%s\" (expected: 1..48 letters, digits, '.', '-' and '_')".formatted(name));
@@ -71,7 +71,7 @@ public final class Participant {
     return store.connection();
   }
 
-  Store store() {
+  ResourceManager store() {
     return store;
   }
 

@@ -1,28 +1,44 @@
 package io.quorate.twopc;
 
 import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.internal.SqlFailures;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A branch in PostgreSQL, on the connection that its work was done on. */
 final class PostgresBranch implements Branch {
-  private static final String NUMBER = "select pg_current_xact_id_if_assigned(), " + XactId.LIFE;
+  private static final String NUMBER =
+      "select pg_current_xact_id_if_assigned(), " + XactId.LIFE + ", " + ServerIdentity.START;
+
+  /** A change of rows holds a stronger lock on its table than reading or locking them. */
+  private static final String WRITE_LOCKS =
+      "select count(*) from pg_locks where pid = pg_backend_pid() and locktype in ('relation',"
+          + " 'object') and mode not in ('AccessShareLock', 'RowShareLock')";
 
   private final PostgresStore store;
   private final BranchId id;
   private final String participant;
-  private final Pinned pinned;
+  private final EnlistedConnection pinned;
 
   /** None before the first write. */
   private XactId xact = XactId.NONE;
 
-  private Stage stage = Stage.WORKING;
+  private volatile Stage stage = Stage.WORKING;
+  private final AtomicBoolean released = new AtomicBoolean();
+
+  /** The error of a COMMIT whose result has to be read back. */
+  private String commitError = "";
 
   private enum Stage {
     WORKING,
+    /** It has written nothing, and waits for the others. */
+    READ,
+
     /** PREPARE was sent: it may be prepared. */
     ASKED,
     /** Without a connection, and perhaps prepared. */
@@ -31,7 +47,7 @@ final class PostgresBranch implements Branch {
     OVER
   }
 
-  PostgresBranch(PostgresStore store, BranchId id, String participant, Pinned pinned) {
+  PostgresBranch(PostgresStore store, BranchId id, String participant, EnlistedConnection pinned) {
     this.store = store;
     this.id = id;
     this.participant = participant;
@@ -58,7 +74,17 @@ final class PostgresBranch implements Branch {
     return pinned.isKnownToHaveWritten();
   }
 
-  /** The connection itself, for {@link LastCommit}, which writes the decision on it. */
+  @Override
+  public EnlistedConnection pinned() {
+    return pinned;
+  }
+
+  @Override
+  public boolean isWorking() {
+    return stage == Stage.WORKING;
+  }
+
+  /** The connection itself, for {@link LastResourceCommit}, which writes the decision on it. */
   Connection own() {
     return pinned.connection();
   }
@@ -70,9 +96,9 @@ final class PostgresBranch implements Branch {
    * has failed before, even if the application has ignored that.
    */
   @Override
-  public boolean endIfIdle() throws SQLException {
-    if (isNumbered()) {
-      return false;
+  public boolean hasOnlyRead() throws SQLException {
+    if (isNumbered() || stage == Stage.READ) {
+      return stage == Stage.READ;
     }
     pinned.over();
     // Prepared: each connection parses and plans it once.
@@ -80,14 +106,54 @@ final class PostgresBranch implements Branch {
         ResultSet row = statement.executeQuery()) {
       row.next();
       String assigned = row.getString(1);
-      xact = assigned == null ? XactId.NONE : new XactId(assigned, row.getString(2));
+      xact =
+          assigned == null
+              ? XactId.NONE
+              : new XactId(assigned, row.getString(2), server(ServerIdentity.start(row, 3)));
     }
     if (isNumbered()) {
       return false;
     }
-    pinned.connection().commit();
-    free();
+    stage = Stage.READ;
     return true;
+  }
+
+  /** As {@link #hasOnlyRead}, for a branch that has got its number by locking rows. */
+  boolean hasOnlyLocked() throws SQLException {
+    if (pinned.commitOrder() == 2 && Statements.value(own(), WRITE_LOCKS).equals("0")) {
+      stage = Stage.READ;
+    }
+    return stage == Stage.READ;
+  }
+
+  private String server(Instant start) throws SQLException {
+    return store.servers().of(own(), start);
+  }
+
+  @Override
+  public void release(boolean commit) {
+    if (stage != Stage.READ || released.getAndSet(true)) {
+      return;
+    }
+    if (!commit) {
+      rollBackHere();
+      return;
+    }
+    try {
+      pinned.session().beforeCommit();
+      own().commit();
+      free();
+    } catch (SQLException nothingIsLost) {
+      rollBackHere();
+    }
+  }
+
+  @Override
+  public void detach() {
+    if (stage == Stage.ASKED) {
+      stage = Stage.LOST;
+      pinned.giveBack();
+    }
   }
 
   private boolean isNumbered() {
@@ -115,6 +181,9 @@ final class PostgresBranch implements Branch {
   public Verdict prepare() {
     switch (stage) {
       case WORKING -> {}
+      case READ -> {
+        return NOTHING;
+      }
       case ASKED -> {
         return new Verdict.Ok(evidence());
       }
@@ -128,23 +197,15 @@ final class PostgresBranch implements Branch {
       }
     }
     try {
-      if (!isKnownToHaveWritten() && endIfIdle()) {
+      if (!isKnownToHaveWritten() && hasOnlyRead()) {
         return NOTHING;
       }
       pinned.over();
+      pinned.session().beforeCommit();
       stage = Stage.ASKED;
-      try (Statement statement = pinned.connection().createStatement()) {
-        boolean unused =
-            statement.execute(
-                "select pg_current_xact_id(); prepare transaction '" + id.gid() + "'");
-        try (ResultSet row = statement.getResultSet()) {
-          row.next();
-          xact = new XactId(row.getString(1), "");
-        }
-      }
-      return new Verdict.Ok(evidence());
+      return sendPrepare();
     } catch (SQLException failed) {
-      if (!isAnswer(failed)) {
+      if (Statements.isNoAnswer(failed)) {
         lose(Stage.LOST);
         return new Verdict.Unknown(failed.toString());
       }
@@ -153,13 +214,35 @@ final class PostgresBranch implements Branch {
     }
   }
 
+  private Verdict sendPrepare() throws SQLException {
+    String number;
+    Instant start;
+    try (Statement statement = own().createStatement()) {
+      boolean unused =
+          statement.execute(
+              "select pg_current_xact_id(), "
+                  + ServerIdentity.START
+                  + "; prepare transaction '"
+                  + id.gid()
+                  + "'");
+      try (ResultSet row = statement.getResultSet()) {
+        row.next();
+        number = row.getString(1);
+        start = ServerIdentity.start(row, 2);
+      }
+    }
+    own().setAutoCommit(true);
+    xact = new XactId(number, "", server(start));
+    return new Verdict.Ok(evidence());
+  }
+
   /**
-   * Whether the server answered with a refusal: then the transaction is rolled back. A connection
-   * that ends, by the network or by an administrator, is no answer.
+   * Whether the error of a COMMIT is that of a constraint or a trigger; any other may be a
+   * pooler's.
    */
-  static boolean isAnswer(SQLException failed) {
-    String state = failed.getSQLState();
-    return state != null && !state.startsWith("08") && !state.startsWith("57P");
+  private static boolean isRefusal(SQLException failed) {
+    return SqlFailures.commitWasRefused(failed)
+        || String.valueOf(failed.getSQLState()).matches("(22|P0).*");
   }
 
   @Override
@@ -171,6 +254,10 @@ final class PostgresBranch implements Branch {
   public Verdict rollback(int attempt) {
     return switch (stage) {
       case OVER -> NOTHING;
+      case READ -> {
+        release(false);
+        yield NOTHING;
+      }
       case WORKING -> {
         rollBackHere();
         yield NOTHING;
@@ -185,6 +272,7 @@ final class PostgresBranch implements Branch {
   private void rollBackHere() {
     pinned.over();
     try {
+      pinned.session().beforeRollback();
       pinned.connection().rollback();
       free();
     } catch (SQLException gone) {
@@ -195,8 +283,7 @@ final class PostgresBranch implements Branch {
   private Verdict finish(boolean commit, int attempt) {
     if (stage == Stage.ASKED) {
       try {
-        pinned.connection().setAutoCommit(true);
-        Verdict verdict = PostgresStore.finish(pinned.connection(), id, commit, xact);
+        Verdict verdict = store.finish(pinned.connection(), id, commit, xact);
         pinned.giveBack();
         stage = Stage.LOST;
         return verdict;
@@ -211,14 +298,24 @@ final class PostgresBranch implements Branch {
   public Verdict commitDirectly() {
     pinned.over();
     try {
+      if (hasOnlyRead()) {
+        return NOTHING;
+      }
+      pinned.session().beforeCommit();
+    } catch (SQLException beforeTheCommit) {
+      rollBackHere();
+      return new Verdict.No(String.valueOf(beforeTheCommit.getMessage()));
+    }
+    try {
       pinned.connection().commit();
       free();
       return NOTHING;
     } catch (SQLException failed) {
-      if (isAnswer(failed)) {
+      if (isRefusal(failed)) {
         rollBackHere();
         return new Verdict.No(String.valueOf(failed.getMessage()));
       }
+      commitError = ": " + failed.getMessage();
       lose(Stage.OVER);
       return new Verdict.Unknown(failed.toString());
     }
@@ -226,7 +323,8 @@ final class PostgresBranch implements Branch {
 
   @Override
   public Verdict readBack() {
-    return store.readBack(evidence());
+    Verdict fate = store.readBack(evidence());
+    return fate instanceof Verdict.No(String reason) ? new Verdict.No(reason + commitError) : fate;
   }
 
   @Override
@@ -241,7 +339,9 @@ final class PostgresBranch implements Branch {
 
   @Override
   public void leave() {
-    if (stage == Stage.WORKING || stage == Stage.ASKED) {
+    if (stage == Stage.WORKING
+        || stage == Stage.ASKED
+        || (stage == Stage.READ && !released.getAndSet(true))) {
       lose(Stage.OVER);
     }
   }

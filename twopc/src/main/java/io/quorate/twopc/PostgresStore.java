@@ -1,12 +1,14 @@
 package io.quorate.twopc;
 
 import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.internal.SqlFailures;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Timestamp;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
@@ -19,20 +21,28 @@ import org.jspecify.annotations.Nullable;
  * <p>After a failure the state of a branch is read back from the server: {@code pg_prepared_xacts}
  * says whether it is still prepared, {@code pg_xact_status} whether it has committed.
  */
-final class PostgresStore implements Store {
+final class PostgresStore implements ResourceManager {
   /** The number of a transaction is beyond those that were given out. */
   private static final String FUTURE = "22023";
 
-  private static final String FATE = "select pg_xact_status(nullif(?, '')::xid8), " + XactId.LIFE;
+  private static final String SERVER =
+      "select pg_is_in_recovery() or current_setting('transaction_read_only')::bool, exists(select"
+          + " 1 from pg_prepared_xacts where gid = ?), "
+          + XactId.LIFE
+          + ", "
+          + ServerIdentity.START;
+  private static final String STATUS =
+      "select pg_xact_status(nullif(?, '')::xid8), " + XactId.LIFE + ", " + ServerIdentity.START;
 
-  private static final String TRUTH =
-      FATE + ", exists(select 1 from pg_prepared_xacts where gid = ?)";
+  /** A connection that is silent for so long is given up, and another one is tried. */
+  private static final int SILENCE_MILLIS = 30_000;
 
   /** Ends the connection that a transaction is on; allowed to the role that opened it. */
   private static final String HANG_UP =
       "select pg_terminate_backend(pid) from pg_stat_activity where backend_xid = ?::xid8::xid";
 
   private final DataSource source;
+  private final ServerIdentity servers = new ServerIdentity();
 
   PostgresStore(DataSource source) {
     this.source = source;
@@ -45,7 +55,15 @@ final class PostgresStore implements Store {
 
   @Override
   public Branch begin(BranchId id, String participant) throws SQLException {
-    return new PostgresBranch(this, id, participant, Pinned.from(source));
+    return new PostgresBranch(this, id, participant, EnlistedConnection.from(source));
+  }
+
+  DataSource source() {
+    return source;
+  }
+
+  ServerIdentity servers() {
+    return servers;
   }
 
   private interface Work<T> {
@@ -57,9 +75,19 @@ final class PostgresStore implements Store {
     try (Connection connection = source.getConnection()) {
       boolean autoCommit = connection.getAutoCommit();
       connection.setAutoCommit(true);
-      T result = work.on(connection);
-      connection.setAutoCommit(autoCommit);
-      return result;
+      int silence = connection.getNetworkTimeout();
+      connection.setNetworkTimeout(Runnable::run, silence == 0 ? SILENCE_MILLIS : silence);
+      try {
+        return work.on(connection);
+      } catch (SQLException failed) {
+        SqlFailures.evictIfReadOnly(connection, failed);
+        throw failed;
+      } finally {
+        if (!connection.isClosed()) {
+          connection.setNetworkTimeout(Runnable::run, silence);
+          connection.setAutoCommit(autoCommit);
+        }
+      }
     }
   }
 
@@ -73,7 +101,7 @@ final class PostgresStore implements Store {
   }
 
   /** Ends a branch on a connection that has no transaction. */
-  static Verdict finish(Connection connection, BranchId id, boolean commit, XactId xact)
+  Verdict finish(Connection connection, BranchId id, boolean commit, XactId xact)
       throws SQLException {
     String refusal;
     try (Statement statement = connection.createStatement()) {
@@ -90,40 +118,60 @@ final class PostgresStore implements Store {
     Verdict of(boolean isPrepared, @Nullable String status, String life);
   }
 
-  private static Verdict ask(Connection connection, BranchId id, XactId xact, Reading reading)
+  /** A listed global id counts on any primary, a number only on the server that gave it. */
+  private Verdict ask(Connection connection, String gid, XactId xact, Reading reading)
       throws SQLException {
-    try (PreparedStatement select = connection.prepareStatement(TRUTH)) {
-      select.setString(1, xact.number());
-      select.setString(2, id.gid());
+    try (PreparedStatement select = connection.prepareStatement(SERVER)) {
+      select.setString(1, gid);
       try (ResultSet row = select.executeQuery()) {
         row.next();
-        return reading.of(row.getBoolean(3), row.getString(1), row.getString(2));
+        if (row.getBoolean(1)) {
+          throw new SQLException(
+              "the server is read-only, and may lag (expected: the primary)",
+              SqlFailures.READ_ONLY);
+        }
+        String life = row.getString(3);
+        Instant start = ServerIdentity.start(row, 4);
+        boolean isSame =
+            xact.server().isEmpty() || xact.server().equals(servers.of(connection, start));
+        return reading.of(
+            row.getBoolean(2),
+            isSame ? status(connection, xact, life, start) : XactId.FOREIGN,
+            life);
       }
     }
   }
 
-  private static Verdict truth(
+  private static @Nullable String status(
+      Connection connection, XactId xact, String life, Instant start) throws SQLException {
+    try (PreparedStatement select = connection.prepareStatement(STATUS)) {
+      select.setString(1, xact.number());
+      try (ResultSet row = select.executeQuery()) {
+        row.next();
+        if (!row.getString(2).equals(life) || !ServerIdentity.start(row, 3).equals(start)) {
+          throw new SQLException("a pooler has changed the server between two statements", "08006");
+        }
+        return row.getString(1);
+      }
+    } catch (SQLException failed) {
+      if (FUTURE.equals(failed.getSQLState())) {
+        return XactId.FUTURE;
+      }
+      throw failed;
+    }
+  }
+
+  private Verdict truth(
       Connection connection, BranchId id, boolean commit, XactId xact, String refusal)
       throws SQLException {
-    try {
-      return ask(
-          connection,
-          id,
-          xact,
-          (isPrepared, status, life) ->
-              isPrepared
-                  ? new Verdict.Unknown("still prepared: " + refusal)
-                  : xact.ended(commit, status, life));
-    } catch (SQLException failed) {
-      if (!FUTURE.equals(failed.getSQLState())) {
-        throw failed;
-      }
-      return commit
-          ? new Verdict.Conflict(
-              "the server has never known transaction %s: it was restored from an older copy"
-                  .formatted(xact.number()))
-          : Branch.NOTHING;
-    }
+    return ask(
+        connection,
+        id.gid(),
+        xact,
+        (isPrepared, status, life) ->
+            isPrepared
+                ? new Verdict.Unknown("still prepared: " + refusal)
+                : xact.ended(commit, status, life));
   }
 
   /**
@@ -138,25 +186,27 @@ final class PostgresStore implements Store {
     try {
       return alone(connection -> prove(connection, id, xact));
     } catch (SQLException failed) {
-      return FUTURE.equals(failed.getSQLState())
-          ? xact.neverCommitted()
-          : new Verdict.Unknown(failed.toString());
+      return new Verdict.Unknown(failed.toString());
     }
   }
 
-  private static Verdict prove(Connection connection, BranchId id, XactId xact)
-      throws SQLException {
+  private Verdict prove(Connection connection, BranchId id, XactId xact) throws SQLException {
     Verdict verdict =
         ask(
             connection,
-            id,
+            id.gid(),
             xact,
             (isPrepared, status, life) ->
                 isPrepared
                     ? new Verdict.Ok(xact.onDisk().encode())
                     : xact.neverPrepared(status, life));
+    return hangUp(connection, HANG_UP, xact, verdict);
+  }
+
+  /** Ends the connection of a transaction that still runs; returns the verdict. */
+  private static Verdict hangUp(Connection connection, String sql, XactId xact, Verdict verdict) {
     if (verdict instanceof Verdict.Ongoing) {
-      try (PreparedStatement end = connection.prepareStatement(HANG_UP)) {
+      try (PreparedStatement end = connection.prepareStatement(sql)) {
         end.setString(1, xact.number());
         end.execute();
       } catch (SQLException notAllowed) {
@@ -173,18 +223,17 @@ final class PostgresStore implements Store {
     try {
       return alone(
           connection -> {
-            try (PreparedStatement select = connection.prepareStatement(FATE)) {
-              select.setString(1, xact.number());
-              try (ResultSet row = select.executeQuery()) {
-                row.next();
-                return xact.committed(row.getString(1), row.getString(2));
-              }
-            }
+            Verdict fate =
+                ask(
+                    connection,
+                    "",
+                    xact,
+                    (isPrepared, status, life) -> xact.committed(status, life));
+            // A server that never got the COMMIT would wait for it, with all locks.
+            return hangUp(connection, HANG_UP + " and state = 'idle in transaction'", xact, fate);
           });
     } catch (SQLException failed) {
-      return FUTURE.equals(failed.getSQLState())
-          ? xact.neverCommitted()
-          : new Verdict.Unknown(failed.toString());
+      return new Verdict.Unknown(failed.toString());
     }
   }
 

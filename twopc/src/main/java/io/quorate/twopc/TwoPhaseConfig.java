@@ -15,14 +15,13 @@ import java.time.Duration;
  *     otherwise; 1 s to 1 day, checked once a second. Default 1 min
  * @param answerWithin how long a commit waits for its outcome before it answers {@code Pending}; 1
  *     ms to 1 day. Default 30 s
- * @param callTimeout how long a participant may take to prepare, commit or roll back where it is
- *     called on a thread of its own; 1 ms to 1 day. Default 10 s
+ * @param callTimeout how long a participant may take to prepare, commit or roll back; 1 ms to 1
+ *     day. Default 10 s
  * @param sweepEvery how often participants are searched for prepared branches that no coordinator
  *     is working on, to commit or roll them back; 1 s to 1 day. Default 10 s
  * @param parallel whether participants are asked all at once, each on a virtual thread, instead of
- *     one after the other on the thread that commits. Default true: a transaction waits for the
- *     slowest disk instead of for the sum. Resources that an application enlists itself are always
- *     called one after the other
+ *     one after the other. Default true: a transaction waits for the slowest disk instead of for
+ *     the sum. Resources that an application enlists itself are always called one after the other
  * @param answerEarly whether a commit answers {@code Done} once all participants are prepared and
  *     the log knows them, instead of once they have committed: it waits for one fsync of the
  *     slowest disk, not for three in a row. A read right after it may still find a database without

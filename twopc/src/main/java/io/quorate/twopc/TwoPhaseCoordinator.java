@@ -9,6 +9,7 @@ import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.commitment.Commitment;
 import io.quorate.core.tx.commitment.Registration;
+import io.quorate.core.tx.internal.BoundedWait;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.log.TransactionLog;
@@ -39,13 +40,15 @@ import org.slf4j.LoggerFactory;
 public final class TwoPhaseCoordinator implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TwoPhaseCoordinator.class);
   private static final Duration TICK = Duration.ofSeconds(1);
+  private static final Duration SWEEP_WAIT_MAX = Duration.ofSeconds(10);
+  private static final Duration DISCONNECT_MAX = Duration.ofSeconds(2);
 
   private final TransactionRuntime runtime;
   private final TwoPhaseConfig config;
   private final Branches branches;
   private final TxNames names;
-  private final Ending ending;
-  private final Sweep sweep;
+  private final TransactionCompletion ending;
+  private final InDoubtRecovery sweep;
   private final Ticker ticker;
   private final Timers timers;
   private final ReentrantLock sweeping = new ReentrantLock();
@@ -53,7 +56,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   private volatile long sweepAtNanos;
 
   private TwoPhaseCoordinator(
-      @Nullable LastCommit last,
+      @Nullable LastResourceCommit last,
       TransactionRuntime runtime,
       TwoPhaseConfig config,
       Branches branches,
@@ -63,8 +66,8 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     this.branches = branches;
     this.ticker = ticker;
     this.names = new TxNames(config.name(), runtime.epoch());
-    this.ending = new Ending(runtime, branches, config, last);
-    this.sweep = new Sweep(runtime, branches, names, ticker);
+    this.ending = new TransactionCompletion(runtime, branches, config, last);
+    this.sweep = new InDoubtRecovery(runtime, branches, names, ticker);
     this.timers = Timers.system("quorate-twopc-" + runtime.epoch().number());
     this.sweepAtNanos = ticker.nanos();
   }
@@ -103,21 +106,33 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
                 .formatted(participant, log.getClass().getSimpleName()));
       }
     }
-    var protocol = Commitment.protocol(Ending.PROTOCOL, Registration.LAZY, branches);
+    var protocol = Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, branches);
     TransactionRuntime runtime =
         TransactionRuntime.open(
-            log, List.of(protocol), config.runtime().observedBy(event -> forget(branches, event)));
-    LastCommit last =
-        log instanceof JoinableLog joinable
-            ? new LastCommit(protocol, joinable, runtime.epoch())
-            : null;
+            log, List.of(protocol), config.runtime().observedBy(event -> follow(branches, event)));
+    if (runtime.isEpochReused()) {
+      runtime.close(); // Ids would repeat, and the former coordinator is not fenced.
+      throw new IllegalStateException(
+          "log: has had a two-phase coordinator in this epoch (expected: close the other"
+              + " coordinators on it before this one is opened again)");
+    }
+    LastResourceCommit last =
+        LastResourceCommit.of(protocol, log, runtime.epoch(), branches.participants());
     return new TwoPhaseCoordinator(last, runtime, config, branches, ticker);
   }
 
-  /** Removes a transaction that ended after its caller had stopped waiting. */
-  private static void forget(Branches branches, TxEvent event) {
-    if (event instanceof TxEvent.Ended ended) {
-      branches.live().remove(ended.tx());
+  /** Keeps up with a transaction whose caller may have stopped waiting. */
+  private static void follow(Branches branches, TxEvent event) {
+    if (event instanceof TxEvent.Decided decided) {
+      TwoPhaseTransaction tx = branches.live().get(event.tx());
+      if (tx != null) {
+        tx.decided(decided.forward());
+      }
+    } else if (event instanceof TxEvent.Ended ended) {
+      TwoPhaseTransaction tx = branches.live().remove(event.tx());
+      if (tx != null) {
+        tx.releaseReaders(ended.done());
+      }
     }
   }
 
@@ -138,7 +153,8 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
    *
    * @return {@link Outcome.Done} with the value that {@code work} returned, or another outcome; see
    *     {@link TwoPhaseTransaction#commit}. A {@link Refusal} gives {@link Outcome.Undone}
-   * @throws X what {@code work} threw, after all was rolled back
+   * @throws X what {@code work} threw, after all was rolled back. Where a part may stay, the
+   *     outcome is {@link Outcome.Hazard} instead
    * @throws IllegalStateException when this coordinator has stopped
    */
   public <R, X extends Exception> Outcome<R> run(Work<R, X> work) throws X {
@@ -147,11 +163,22 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
       try {
         value = requireNonNull(work.run(tx), "work returned null");
       } catch (Refusal refusal) {
-        tx.rollback(refusal.reason());
-        return new Outcome.Undone<>(tx.id(), refusal.reason());
+        return withoutValue(ending.rollback(tx, refusal.reason()));
+      } catch (Exception failed) {
+        if (ending.rollback(tx, failed.toString()) instanceof Outcome.Hazard<TxId> hazard) {
+          LOGGER.warn("transaction failed after a part had ended tx={}", tx.id(), failed);
+          return withoutValue(hazard);
+        }
+        throw failed;
       }
-      return Ending.with(value, tx.commit());
+      return TransactionCompletion.with(value, tx.commit());
     }
+  }
+
+  private static <R> Outcome<R> withoutValue(Outcome<TxId> rolledBack) {
+    return rolledBack instanceof Outcome.Undone<TxId> undone
+        ? new Outcome.Undone<>(undone.id(), undone.why())
+        : new Outcome.Hazard<>(rolledBack.id(), ((Outcome.Hazard<TxId>) rolledBack).facts());
   }
 
   /** Begins a transaction that the caller ends, with {@link TwoPhaseConfig#timeout}. */
@@ -182,7 +209,14 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
    * database was written to.
    */
   public Optional<Outcome<TxId>> outcome(TxId tx) {
-    return runtime.outcome(tx).map(outcome -> Ending.with(tx, outcome));
+    Optional<Outcome<TxId>> here =
+        Optional.ofNullable(branches.live().get(tx))
+            .filter(TwoPhaseTransaction::isUnattended)
+            .map(TwoPhaseTransaction::pending);
+    return runtime
+        .outcome(tx)
+        .map(outcome -> TransactionCompletion.with(tx, outcome))
+        .or(() -> here);
   }
 
   /**
@@ -221,19 +255,21 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
 
   /** Recovers in-doubt transactions once, and schedules the next run in a second. */
   private void lookAndTick() {
+    tick(); // First: a database that hangs must not keep transactions from expiring.
     try {
       look();
     } catch (RuntimeException | Error failed) {
       if (isRunning()) {
         LOGGER.warn("sweep failed", failed);
       }
-    } finally {
-      tick();
     }
   }
 
   /** Recovers in-doubt transactions once. One run at a time. */
   void look() {
+    if (!closed) {
+      sweep.expire();
+    }
     if (!sweeping.tryLock()) {
       return;
     }
@@ -241,7 +277,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
       if (closed) {
         return;
       }
-      sweep.expire();
+
       sweep.remind();
       if (ticker.nanos() - sweepAtNanos >= 0) {
         sweepAtNanos = ticker.nanos() + config.sweepEvery().toNanos();
@@ -256,9 +292,9 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
    * Waits for a run that is under way: after this the coordinator does not use the databases any
    * more.
    */
-  private void awaitLook() {
+  private void awaitLook(long deadlineNanos) {
     try {
-      if (sweeping.tryLock(config.callTimeout().toNanos(), TimeUnit.NANOSECONDS)) {
+      if (sweeping.tryLock(deadlineNanos - Ticker.system().nanos(), TimeUnit.NANOSECONDS)) {
         sweeping.unlock();
       }
     } catch (InterruptedException hurry) {
@@ -268,16 +304,25 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
 
   /**
    * Stops; see {@link TransactionRuntime#close()}. Waits up to {@link TwoPhaseConfig#callTimeout}
-   * for a sweep that is under way. Transactions that still work are rolled back when they end. The
-   * log stays open.
+   * and at most 10 s for a sweep that is under way. Transactions that still work are rolled back
+   * when they end. The log stays open.
    */
   @Override
   public void close() {
     closed = true;
     timers.close();
-    awaitLook();
+    long deadline =
+        Ticker.system().nanos()
+            + Math.min(config.callTimeout().toNanos(), SWEEP_WAIT_MAX.toNanos());
     runtime.close();
-    ending.leaveAnswered();
-    branches.participants().forEach(participant -> participant.store().close());
+    awaitLook(deadline);
+    boolean unused =
+        BoundedWait.run(
+            "quorate-twopc-close",
+            DISCONNECT_MAX,
+            () -> {
+              ending.leaveAnswered();
+              branches.participants().forEach(participant -> participant.store().close());
+            });
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import java.sql.Connection;
@@ -32,20 +33,29 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     ENDED
   }
 
-  private static final Part[] NONE = {};
+  private static final EnlistedBranch[] NONE = {};
 
-  private final Ending ending;
+  private final TransactionCompletion ending;
   private final TxId id;
   private final long deadlineNanos;
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.ACTIVE);
 
   /** Replaced, never changed: time may run out on another thread. */
-  private volatile Part[] parts = NONE;
+  private volatile EnlistedBranch[] parts = NONE;
+
+  /** All that it ever had, also those that have only read. */
+  private volatile EnlistedBranch[] all = NONE;
+
+  /** As far as that is durably decided. */
+  private volatile Outcome.Direction direction = Outcome.Direction.UNDECIDED;
+
+  /** Whether the protocol has it and may still roll it back. */
+  private volatile boolean cancellable;
+
+  /** Whether its caller has stopped waiting. */
+  private volatile boolean unattended;
 
   private @Nullable String refusal;
-
-  /** Whether its caller was told that the outcome is not known. */
-  private volatile boolean undecided;
 
   /** Whether its caller may get {@code Done} before its branches have committed. */
   private volatile boolean answeredEarly;
@@ -53,7 +63,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   /** Reads back the result of a commit that decides; returns whether it is known. */
   private volatile @Nullable BooleanSupplier doubt;
 
-  TwoPhaseTransaction(Ending ending, TxId id, long deadlineNanos) {
+  TwoPhaseTransaction(TransactionCompletion ending, TxId id, long deadlineNanos) {
     this.ending = ending;
     this.id = id;
     this.deadlineNanos = deadlineNanos;
@@ -74,7 +84,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
    */
   public Connection connection(Participant participant) throws SQLException {
     requireActive();
-    Part known = part(participant.name());
+    EnlistedBranch known = part(participant.name());
     if (known != null) {
       return known.branch().connection();
     }
@@ -130,7 +140,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   }
 
   private @Nullable XaBranch branch(XAResource resource) {
-    for (Part part : parts) {
+    for (EnlistedBranch part : parts) {
       if (part.branch() instanceof XaBranch branch && branch.isOf(resource)) {
         return branch;
       }
@@ -139,18 +149,19 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   }
 
   private void add(Branch branch) {
-    Part[] known = parts;
-    Part[] more = Arrays.copyOf(known, known.length + 1);
-    more[known.length] = new Part(branch);
+    EnlistedBranch[] known = parts;
+    EnlistedBranch[] more = Arrays.copyOf(known, known.length + 1);
+    more[known.length] = new EnlistedBranch(branch);
     parts = more;
+    all = more;
     if (stage.get() == Stage.EXPIRED) {
       // The thread that closed the connections at the timeout may not have seen this one.
       branch.abandon();
     }
   }
 
-  private @Nullable Part part(String name) {
-    for (Part part : parts) {
+  private @Nullable EnlistedBranch part(String name) {
+    for (EnlistedBranch part : parts) {
       if (part.name().equals(name)) {
         return part;
       }
@@ -195,9 +206,14 @@ public final class TwoPhaseTransaction implements AutoCloseable {
    * Rolls back everywhere. Does nothing if it has ended.
    *
    * @param why for people
+   * @throws IllegalStateException a part may stay, because the application has committed on a
+   *     connection of the driver
    */
   public void rollback(String why) {
-    ending.rollback(this, requireNonNull(why, "why"));
+    if (ending.rollback(this, requireNonNull(why, "why")) instanceof Outcome.Hazard<TxId> hazard) {
+      throw new IllegalStateException(
+          "transaction " + id + ": " + String.join("; ", hazard.facts()));
+    }
   }
 
   /** Rolls back unless it has ended. */
@@ -226,24 +242,53 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     return deadlineNanos;
   }
 
-  Part[] parts() {
+  EnlistedBranch[] parts() {
     return parts;
   }
 
   /** Keeps only the branches that are still to end. */
-  void keep(Part[] left) {
+  void keep(EnlistedBranch[] left) {
     parts = left;
   }
 
-  /** Its caller was told that it continues, and in which direction. */
-  void waitsFor(Outcome.Direction direction) {
-    undecided = direction == Outcome.Direction.UNDECIDED;
+  EnlistedBranch[] all() {
+    return all;
+  }
+
+  /** Ends the branches that have only read; their locks have guarded the others until now. */
+  void releaseReaders(boolean commit) {
+    for (EnlistedBranch part : all) {
+      part.branch().release(commit);
+    }
+  }
+
+  void decided(boolean forward) {
+    direction = forward ? Outcome.Direction.FORWARD : Outcome.Direction.BACKWARD;
+  }
+
+  void markCancellable() {
+    cancellable = true;
+  }
+
+  boolean isUnattended() {
+    return unattended;
+  }
+
+  /** What is known in memory while it is being ended. */
+  Outcome<TxId> pending() {
+    return new Outcome.Pending<>(
+        id, direction, Arrays.stream(parts).map(EnlistedBranch::name).toList());
+  }
+
+  /** Its caller stops waiting, and is told this. */
+  Outcome<TxId> leavePending() {
+    unattended = true;
+    return pending();
   }
 
   /** Its caller was told that the outcome is not known; {@code ask} reads it back. */
   void leaveInDoubt(BooleanSupplier ask) {
     doubt = ask;
-    undecided = true;
   }
 
   void answeredEarly() {
@@ -255,7 +300,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   }
 
   boolean isUndecided() {
-    return undecided;
+    return doubt != null || (unattended && cancellable && direction == Outcome.Direction.UNDECIDED);
   }
 
   /** Whether it depends on a commit whose result is being read back; tries once more. */
@@ -263,14 +308,23 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     BooleanSupplier ask = doubt;
     if (ask != null && ask.getAsBoolean()) {
       doubt = null;
-      undecided = false;
     }
     return ask != null;
   }
 
   /** A branch's answer to a call; {@code null} where there is none of that name here. */
   @Nullable Verdict perform(BranchRef ref) {
-    Part part = part(ref.branch());
-    return part == null ? null : part.perform(ref.phase(), ref.attempt());
+    EnlistedBranch part = part(ref.branch());
+    if (part == null) {
+      return null;
+    }
+    if (ref.phase() == Phase.CONFIRM) {
+      for (EnlistedBranch other : parts) {
+        if (other.commitOrder() < part.commitOrder() && !other.awaitFinished()) {
+          return new Verdict.Unknown("keeps its locks until " + other.name() + " has committed");
+        }
+      }
+    }
+    return part.perform(ref.phase(), ref.attempt());
   }
 }

@@ -1,6 +1,8 @@
 package io.quorate.twopc;
 
 import io.quorate.core.tx.Verdict;
+import java.io.IOException;
+import java.sql.SQLException;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -8,11 +10,29 @@ import org.jspecify.annotations.Nullable;
 
 /** Interprets the error codes of XA resources, as far as they are reliable. */
 final class XaAnswers {
+  private static final String STILL_PREPARED = "still prepared: ";
+
   private XaAnswers() {}
+
+  /** Whether {@link #finish} has left the branch as it was. */
+  static boolean isStillPrepared(Verdict verdict) {
+    return verdict instanceof Verdict.Unknown(String cause) && cause.startsWith(STILL_PREPARED);
+  }
 
   /** The branch was rolled back by the resource: XA_RB... */
   static boolean isRolledBack(XAException failed) {
     return failed.errorCode >= XAException.XA_RBBASE && failed.errorCode <= XAException.XA_RBEND;
+  }
+
+  /**
+   * Whether the error of a commit says that the work was rolled back, provided that the branch is
+   * no longer listed. Drivers also use XAER_RMERR for a lost connection, which the cause shows.
+   */
+  static boolean claimsRollback(XAException failed) {
+    return isRolledBack(failed)
+        || (failed.errorCode == XAException.XAER_RMERR
+            && !(failed.getCause() instanceof IOException)
+            && !(failed.getCause() instanceof SQLException cause && Statements.isNoAnswer(cause)));
   }
 
   static String text(XAException failed) {
@@ -81,6 +101,8 @@ final class XaAnswers {
     Xid xid = id.xid();
     String refusal;
     boolean rolledBack;
+    // Otherwise an earlier attempt may have committed it, and XAER_RMERR is about nothing.
+    boolean wasListed = commit && holds(resource, id);
     try {
       if (commit) {
         resource.commit(xid, false);
@@ -93,11 +115,11 @@ final class XaAnswers {
       if (heuristic != null) {
         return heuristic;
       }
-      rolledBack = isRolledBack(failed);
+      rolledBack = wasListed ? claimsRollback(failed) : isRolledBack(failed);
       refusal = text(failed);
     }
     if (holds(resource, id)) {
-      return new Verdict.Unknown("still prepared: " + refusal);
+      return new Verdict.Unknown(STILL_PREPARED + refusal);
     }
     if (!commit) {
       return Branch.NOTHING;

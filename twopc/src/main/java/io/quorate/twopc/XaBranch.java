@@ -1,6 +1,7 @@
 package io.quorate.twopc;
 
 import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.internal.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.transaction.xa.XAException;
@@ -26,6 +27,9 @@ final class XaBranch implements Branch {
     /** Another coordinator will end the branch, which may be prepared. */
     void leave();
 
+    /** Whether other connections list the branch as prepared. */
+    boolean holds(BranchId id) throws SQLException;
+
     /** Ends a prepared branch by other connections. */
     Verdict finish(BranchId id, boolean commit, int attempt);
   }
@@ -35,7 +39,7 @@ final class XaBranch implements Branch {
   private final XAResource resource;
   private final Xid xid;
   private final Home home;
-  private final @Nullable Pinned pinned;
+  private final @Nullable EnlistedConnection pinned;
 
   /** Whether the resource's work belongs to the branch now. */
   private boolean associated = true;
@@ -44,6 +48,9 @@ final class XaBranch implements Branch {
 
   private boolean prepared;
   private boolean over;
+
+  /** Whether an earlier attempt has no known result. */
+  private boolean mayHaveCommitted;
 
   /** The answer by which the resource reported a rollback instead of the commit. */
   private String denial = "";
@@ -55,7 +62,7 @@ final class XaBranch implements Branch {
       String participant,
       XAResource resource,
       Home home,
-      @Nullable Pinned pinned) {
+      @Nullable EnlistedConnection pinned) {
     this.id = id;
     this.xid = xid;
     this.participant = participant;
@@ -107,10 +114,32 @@ final class XaBranch implements Branch {
     }
   }
 
-  /** An XA resource does not tell whether it has written before it is prepared. */
   @Override
-  public boolean endIfIdle() {
-    return false;
+  public @Nullable EnlistedConnection pinned() {
+    return pinned;
+  }
+
+  @Override
+  public boolean isWorking() {
+    return !prepared && !over;
+  }
+
+  /** Ends the work before a commit; returns why that failed, or {@code null}. */
+  private @Nullable Verdict endWork() {
+    String refusal;
+    try {
+      if (pinned != null) {
+        pinned.session().beforeCommit();
+      }
+      end(XAResource.TMSUCCESS);
+      return null;
+    } catch (XAException failed) {
+      refusal = XaAnswers.text(failed);
+    } catch (SQLException failed) {
+      refusal = String.valueOf(failed.getMessage());
+    }
+    Verdict unused = rollback(1);
+    return new Verdict.No(refusal);
   }
 
   private Verdict ended(Verdict verdict) {
@@ -124,15 +153,18 @@ final class XaBranch implements Branch {
 
   @Override
   public Verdict prepare() {
-    try {
-      end(XAResource.TMSUCCESS);
-    } catch (XAException failed) {
-      Verdict unused = rollback(1);
-      return new Verdict.No(XaAnswers.text(failed));
+    Verdict refused = endWork();
+    if (refused != null) {
+      return refused;
     }
     try {
       if (resource.prepare(xid) == XAResource.XA_RDONLY) {
         return ended(NOTHING);
+      }
+      // PostgreSQL's driver votes yes for a transaction that an error has rolled back.
+      if (resource.getClass().getName().startsWith("org.postgresql.")
+          && !XaAnswers.holds(resource, id)) {
+        return ended(new Verdict.No("it was rolled back by an earlier error"));
       }
       prepared = true;
       return HELD;
@@ -155,6 +187,13 @@ final class XaBranch implements Branch {
     if (over) {
       return NOTHING;
     }
+    if (pinned != null && !prepared) {
+      try {
+        pinned.session().beforeRollback();
+      } catch (SQLException notCleaned) {
+        pinned.session().spoil();
+      }
+    }
     try {
       end(XAResource.TMFAIL);
     } catch (XAException marked) {
@@ -165,6 +204,12 @@ final class XaBranch implements Branch {
   }
 
   private Verdict finish(boolean commit, int attempt) {
+    if (over) {
+      return home.finish(id, commit, attempt); // Its connection may serve another transaction.
+    }
+    if (!denial.isEmpty()) {
+      return checkDenial(attempt);
+    }
     try {
       if (commit) {
         resource.commit(xid, false);
@@ -181,16 +226,41 @@ final class XaBranch implements Branch {
       if (!prepared || (isRolledBack && !commit)) {
         return dropped(NOTHING);
       }
-      denial = isRolledBack ? XaAnswers.text(failed) : denial;
+      if (commit && (mayHaveCommitted ? isRolledBack : XaAnswers.claimsRollback(failed))) {
+        denial = XaAnswers.text(failed);
+        return checkDenial(attempt);
+      }
     }
-    Verdict byOthers = home.finish(id, commit, attempt);
-    if (byOthers instanceof Verdict.Ok) {
-      return dropped(
-          commit && !denial.isEmpty()
-              ? new Verdict.Conflict("it was rolled back: " + denial)
-              : byOthers);
+    return finishByOthers(commit, attempt);
+  }
+
+  /** A branch that is still listed was not rolled back, whatever the error said. */
+  private Verdict checkDenial(int attempt) {
+    try {
+      if (!isListed()) {
+        return dropped(new Verdict.Conflict("it was rolled back: " + denial));
+      }
+    } catch (SQLException away) {
+      return new Verdict.Unknown(denial + "; " + away.getMessage());
     }
-    return byOthers;
+    denial = "";
+    return finishByOthers(true, attempt);
+  }
+
+  private boolean isListed() throws SQLException {
+    try {
+      return XaAnswers.holds(resource, id);
+    } catch (XAException | RuntimeException broken) {
+      return home.holds(id);
+    }
+  }
+
+  private Verdict finishByOthers(boolean commit, int attempt) {
+    Verdict verdict = home.finish(id, commit, attempt);
+    mayHaveCommitted = !XaAnswers.isStillPrepared(verdict);
+    return verdict instanceof Verdict.Ok || verdict instanceof Verdict.Conflict
+        ? dropped(verdict)
+        : verdict;
   }
 
   private Verdict dropped(Verdict verdict) {
@@ -201,11 +271,9 @@ final class XaBranch implements Branch {
 
   @Override
   public Verdict commitDirectly() {
-    try {
-      end(XAResource.TMSUCCESS);
-    } catch (XAException failed) {
-      Verdict unused = rollback(1);
-      return new Verdict.No(XaAnswers.text(failed));
+    Verdict refused = endWork();
+    if (refused != null) {
+      return refused;
     }
     try {
       resource.commit(xid, true);
@@ -216,7 +284,10 @@ final class XaBranch implements Branch {
         return ended(heuristic);
       }
       return dropped(
-          XaAnswers.isRolledBack(failed) || failed.errorCode == XAException.XAER_NOTA
+          XaAnswers.claimsRollback(failed)
+                  || (failed.getCause() instanceof SQLException cause
+                      && SqlFailures.commitWasRefused(cause))
+                  || failed.errorCode == XAException.XAER_NOTA
               ? new Verdict.No(XaAnswers.text(failed))
               : new Verdict.Unknown(XaAnswers.text(failed)));
     }

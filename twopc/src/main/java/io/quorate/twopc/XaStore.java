@@ -9,8 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.sql.ConnectionEvent;
-import javax.sql.ConnectionEventListener;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
@@ -22,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A database with an XA driver. Keeps up to {@value #IDLE_MAX} idle connections; one that has been
  * idle for a while is tested before it is used.
  */
-final class XaStore implements Store {
+final class XaStore implements ResourceManager {
   private static final int IDLE_MAX = 32;
   private static final long UNASKED_NANOS = Duration.ofMillis(500).toNanos();
   private static final int VALID_SECONDS_MAX = 5;
@@ -82,31 +80,28 @@ final class XaStore implements Store {
     try {
       Connection handle = physical.getConnection();
       handle.setAutoCommit(true);
-      physical.addConnectionEventListener(new Return(physical));
-      return handle;
+      return EnlistedConnection.outside(handle, used -> reuse(physical, used));
     } catch (SQLException | RuntimeException failed) {
       discard(physical);
       throw failed;
     }
   }
 
-  /** Reuses a connection when the application closes its handle. */
-  private final class Return implements ConnectionEventListener {
-    private final XAConnection physical;
-
-    Return(XAConnection physical) {
-      this.physical = physical;
+  /** Keeps a connection for the next transaction, if its session can be made what it was. */
+  private void reuse(XAConnection physical, EnlistedConnection used) {
+    boolean isClean;
+    try (Connection handle = used.connection()) {
+      if (!handle.getAutoCommit()) {
+        handle.rollback();
+        handle.setAutoCommit(true);
+      }
+      isClean = !handle.isClosed() && used.session().restore();
+    } catch (SQLException | RuntimeException broken) {
+      isClean = false;
     }
-
-    @Override
-    public void connectionClosed(ConnectionEvent event) {
-      physical.removeConnectionEventListener(this);
+    if (isClean) {
       giveBack(physical);
-    }
-
-    @Override
-    public void connectionErrorOccurred(ConnectionEvent event) {
-      physical.removeConnectionEventListener(this);
+    } else {
       discard(physical);
     }
   }
@@ -119,8 +114,8 @@ final class XaStore implements Store {
       Xid xid = id.xid();
       XAResource resource = physical.getXAResource();
       resource.start(xid, XAResource.TMNOFLAGS);
-      return new XaBranch(
-          id, xid, participant, resource, new Home(physical, handle), Pinned.of(handle));
+      EnlistedConnection pinned = EnlistedConnection.of(handle);
+      return new XaBranch(id, xid, participant, resource, new Home(physical, pinned), pinned);
     } catch (XAException refused) {
       discard(physical);
       throw new SQLException("branch not begun: " + XaAnswers.text(refused), refused);
@@ -135,19 +130,24 @@ final class XaStore implements Store {
     private final XAConnection physical;
     private final Connection handle;
 
-    Home(XAConnection physical, Connection handle) {
+    private final EnlistedConnection pinned;
+    private boolean isFree;
+
+    Home(XAConnection physical, EnlistedConnection pinned) {
       this.physical = physical;
-      this.handle = handle;
+      this.pinned = pinned;
+      this.handle = pinned.connection();
     }
 
     @Override
     public void free() {
-      try {
-        handle.close();
-        giveBack(physical);
-      } catch (SQLException broken) {
-        discard(physical);
-      }
+      isFree = true;
+      reuse(physical, pinned);
+    }
+
+    @Override
+    public boolean holds(BranchId id) throws SQLException {
+      return XaStore.this.holds(id);
     }
 
     @Override
@@ -174,7 +174,7 @@ final class XaStore implements Store {
     @Override
     public Verdict finish(BranchId id, boolean commit, int attempt) {
       try {
-        if (!handle.isValid(VALID_SECONDS_MAX)) {
+        if (!isFree && !handle.isValid(VALID_SECONDS_MAX)) {
           discard(physical);
         }
       } catch (SQLException broken) {
@@ -182,6 +182,10 @@ final class XaStore implements Store {
       }
       return XaStore.this.finish(id, commit, new byte[0], attempt);
     }
+  }
+
+  boolean holds(BranchId id) throws SQLException {
+    return ask(resource -> XaAnswers.holds(resource, id));
   }
 
   private interface Question<T> {

@@ -12,13 +12,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A server that crashes gives out the numbers again that it had not fsynced: then the status is
  * that of another transaction. So a number counts only until the server's next crash recovery,
- * except once the transaction is known to be prepared, which makes the number durable.
+ * except once the transaction is known to be prepared, which makes the number durable. On another
+ * server it proves nothing.
  *
  * @param number empty where none is known
  * @param life the value of {@link #LIFE} then; empty once the number is on disk
+ * @param server the {@link ServerIdentity} that gave it; empty in records that lack it
  */
-record XactId(String number, String life) {
-  static final XactId NONE = new XactId("", "");
+record XactId(String number, String life, String server) {
+  static final XactId NONE = new XactId("", "", "");
+
+  /** The status of a number that the server has not given out yet. */
+  static final String FUTURE = "future";
+
+  /** The status of any number on another server than the one that gave it. */
+  static final String FOREIGN = "foreign";
 
   /**
    * SQL for a value that changes whenever the server recovers from a crash, or a standby takes
@@ -32,19 +40,23 @@ record XactId(String number, String life) {
   private static final Duration STILL_RUNNING = Duration.ofMillis(100);
 
   XactId onDisk() {
-    return new XactId(number, "");
+    return new XactId(number, "", server);
   }
 
   byte[] encode() {
-    return (life.isEmpty() ? number : number + '/' + life).getBytes(US_ASCII);
+    String origin = server.isEmpty() ? life : life + '@' + server;
+    return (origin.isEmpty() ? number : number + '/' + origin).getBytes(US_ASCII);
   }
 
   static XactId decode(byte[] evidence) {
-    String text = new String(evidence, US_ASCII);
-    int slash = text.indexOf('/');
-    return slash < 0
-        ? new XactId(text, "")
-        : new XactId(text.substring(0, slash), text.substring(slash + 1));
+    String[] parts = new String(evidence, US_ASCII).split("[/@]", 3);
+    return new XactId(parts[0], parts.length > 1 ? parts[1] : "", parts.length > 2 ? parts[2] : "");
+  }
+
+  private Verdict onAnotherServer() {
+    return new Verdict.Conflict(
+        "unknown whether it has committed: another server has taken over from %s, where it was transaction %s; check whether its rows are there"
+            .formatted(server, number));
   }
 
   /**
@@ -60,6 +72,14 @@ record XactId(String number, String life) {
    * @param status the server's status of the number; {@code null} if it is too old
    */
   Verdict ended(boolean commit, @Nullable String status, String lifeNow) {
+    if (commit && FOREIGN.equals(status)) {
+      return onAnotherServer();
+    }
+    if (commit && FUTURE.equals(status)) {
+      return new Verdict.Conflict(
+          "the server has never known transaction %s: it was restored from an older copy"
+              .formatted(number));
+    }
     if (!isOurs(lifeNow)) {
       // Whether it was prepared is not known, so it is to be rolled back; and it is not there.
       return Branch.NOTHING;
@@ -86,10 +106,13 @@ record XactId(String number, String life) {
   /**
    * The verdict for a branch that no coordinator has ended, and that is not prepared now.
    *
-   * @return Ok where it was committed outside of this coordinator, so that the conflict is detected
-   *     when the branch is ended
+   * @return Ok where it was committed outside of this coordinator or may have been lost in a
+   *     failover, so that the conflict is detected when the branch is ended
    */
   Verdict neverPrepared(@Nullable String status, String lifeNow) {
+    if (FOREIGN.equals(status)) {
+      return new Verdict.Ok(onDisk().encode());
+    }
     if (!isOurs(lifeNow)) {
       return new Verdict.No("its server failed before it was prepared");
     }
@@ -102,6 +125,9 @@ record XactId(String number, String life) {
 
   /** The result of a commit whose answer was lost. */
   Verdict committed(@Nullable String status, String lifeNow) {
+    if (FOREIGN.equals(status)) {
+      return onAnotherServer();
+    }
     if (!isOurs(lifeNow)) {
       return "committed".equals(status)
           ? new Verdict.Conflict(
@@ -113,13 +139,13 @@ record XactId(String number, String life) {
     }
     return switch (status) {
       case "committed" -> Branch.NOTHING;
-      case "aborted" -> neverCommitted();
+      case "aborted", FUTURE -> neverCommitted();
       case "in progress" -> new Verdict.Ongoing(STILL_RUNNING);
       case null, default -> new Verdict.Unknown("the server no longer knows transaction " + number);
     };
   }
 
-  Verdict neverCommitted() {
+  private Verdict neverCommitted() {
     return new Verdict.No("its commit was not carried out, transaction " + number);
   }
 }

@@ -8,10 +8,12 @@ import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Resources that an application enlists by itself, and all they can answer. */
@@ -168,5 +171,23 @@ class EnlistedTest {
     assertThat(outcome).isInstanceOf(Outcome.Hazard.class);
     assertThat(((Outcome.Hazard<TxId>) outcome).facts())
         .anyMatch(f -> f.contains("unknown whether"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({",Hazard", "42704,Hazard", "57P01,Done", "08006,Done"})
+  void rmerr_of_a_branch_that_is_gone_is_a_rollback_unless_the_connection_was_lost(
+      @Nullable String state, String outcome) throws Exception {
+    XAException failure = new XAException(XAException.XAER_RMERR);
+    if (state != null) {
+      failure.initCause(new SQLException("failed", state));
+    }
+    two.vanishes = failure;
+    assertThat(commit(one, two).getClass().getSimpleName()).isEqualTo(outcome);
+  }
+
+  @Test
+  void a_branch_that_is_still_listed_was_not_rolled_back() throws Exception {
+    two.fails("commit", XAException.XA_RBROLLBACK);
+    assertThat(commit(one, two)).isInstanceOf(Outcome.Done.class);
   }
 }

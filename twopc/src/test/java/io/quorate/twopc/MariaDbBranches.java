@@ -1,6 +1,7 @@
 package io.quorate.twopc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mariadb.jdbc.MariaDbDataSource;
 
 /** MariaDB beside PostgreSQL, wherever it runs. */
@@ -97,5 +100,38 @@ abstract class MariaDbBranches {
       verdict = atMaria.store().finish(id, true, new byte[0], 1);
     } while (!(verdict instanceof Verdict.Ok));
     assertThat(Sql.number(maria, "select count(*) from entry")).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "commit",
+        "create table more (id int)",
+        "/*!50000 truncate entry */",
+        "set autocommit = 1",
+        "lock tables entry write"
+      })
+  void a_statement_that_would_commit_is_refused_and_nothing_stays(String sql) throws Exception {
+    TwoPhaseTransaction tx = coordinator.begin();
+    String unused = insert(tx, 1);
+    assertThatThrownBy(() -> Sql.execute(tx.connection(atMaria), sql))
+        .hasMessageContaining("the coordinator ends it");
+    assertThat(tx.commit()).isInstanceOf(Outcome.Undone.class);
+    assertThat(Sql.number(maria, "select count(*) from entry")).isZero();
+  }
+
+  @Test
+  void variables_and_the_isolation_level_do_not_reach_the_next_transaction() throws Exception {
+    TwoPhaseTransaction first = coordinator.begin();
+    Sql.execute(first.connection(atMaria), "set @tenant = 7");
+    assertThat(first.commit()).isInstanceOf(Outcome.Done.class);
+    try (Connection outside = atMaria.connection()) {
+      outside.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+    }
+    try (TwoPhaseTransaction next = coordinator.begin()) {
+      assertThat(Sql.number(next.connection(atMaria), "select @tenant is null")).isOne();
+      assertThat(next.connection(atMaria).getTransactionIsolation())
+          .isEqualTo(Connection.TRANSACTION_REPEATABLE_READ);
+    }
   }
 }

@@ -1,15 +1,31 @@
 package io.quorate.twopc;
 
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
 
-/** A MariaDB that is there already, named by a system property. */
-@EnabledIfSystemProperty(
-    named = "quorate.mariadb.url",
-    matches = ".+",
-    disabledReason = "no MariaDB: name one by -Dquorate.mariadb.url=jdbc:mariadb://…")
+/** The installed MariaDB, or the one that {@code -Dquorate.mariadb.url} names. */
 final class MariaDbTest extends MariaDbBranches {
+  private static @Nullable InstalledServer server;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    if (System.getProperty("quorate.mariadb.url") == null) {
+      server = InstalledServer.mariaDb(directory);
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    if (server != null) {
+      server.close();
+    }
+  }
+
   @Override
   String url() {
-    return System.getProperty("quorate.mariadb.url");
+    return server == null ? System.getProperty("quorate.mariadb.url") : server.url;
   }
 }

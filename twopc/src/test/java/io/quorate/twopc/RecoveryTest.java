@@ -208,8 +208,8 @@ class RecoveryTest {
       Sql.execute(banks.a, "update account set cents = 100");
       TwoPhaseTransaction tx = banks.coordinator.begin();
       Sql.execute(tx.connection(banks.atA), "update account set cents = 7");
-      Part part = tx.parts()[0];
-      assertThat(part.branch().endIfIdle()).isFalse();
+      EnlistedBranch part = tx.parts()[0];
+      assertThat(part.branch().hasOnlyRead()).isFalse();
       PostgresBranch branch = (PostgresBranch) part.branch();
       if (committed) {
         branch.own().commit();
@@ -297,7 +297,7 @@ class RecoveryTest {
         var row = statement.executeQuery("select pg_current_xact_id(), " + XactId.LIFE)) {
       row.next();
       return new BranchPlan(
-          branch, branch, new XactId(row.getString(1), row.getString(2)).encode());
+          branch, branch, new XactId(row.getString(1), row.getString(2), "").encode());
     }
   }
 

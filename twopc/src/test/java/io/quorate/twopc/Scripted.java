@@ -7,6 +7,7 @@ import java.util.Map;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+import org.jspecify.annotations.Nullable;
 
 /** An XA resource that answers as it is told to, and writes down what it was asked. */
 final class Scripted implements XAResource {
@@ -15,6 +16,9 @@ final class Scripted implements XAResource {
   private final Map<String, Integer> errors = new HashMap<>();
   private int vote = XA_OK;
   private Runnable onPrepare = () -> {};
+
+  /** What a commit throws, after which the branch is no longer prepared. */
+  @Nullable XAException vanishes;
 
   /** Nobody gets an answer. */
   volatile boolean away;
@@ -70,6 +74,12 @@ final class Scripted implements XAResource {
 
   @Override
   public void commit(Xid xid, boolean onePhase) throws XAException {
+    if (vanishes != null && prepared.remove(xid)) {
+      throw vanishes;
+    }
+    if (vanishes != null && !onePhase) {
+      throw new XAException(XAException.XAER_NOTA);
+    }
     ask(onePhase ? "commit one phase" : "commit");
     prepared.remove(xid);
   }

@@ -18,7 +18,11 @@ final class Tapped {
   /** Every statement, in the order they were sent. */
   final List<String> sent = new CopyOnWriteArrayList<>();
 
-  private final DataSource real;
+  /** The server that new connections go to. */
+  volatile DataSource real;
+
+  /** The SQLSTATE of a lost connection. */
+  volatile String state = "08006";
 
   /** Whose connection is lost, once; {@code null} for none. */
   private volatile @Nullable String lost;
@@ -59,6 +63,9 @@ final class Tapped {
           if (method.getName().equals("prepareStatement")) {
             sent.add((String) arguments[0]);
           }
+          if (method.getName().equals("commit")) {
+            return send("COMMIT", connection, connection, method, arguments);
+          }
           Object result = call(connection, method, arguments);
           return result instanceof Statement plain && !(result instanceof PreparedStatement)
               ? statement(connection, plain)
@@ -73,20 +80,25 @@ final class Tapped {
           if (!method.getName().startsWith("execute") || arguments.length == 0) {
             return call(statement, method, arguments);
           }
-          String sql = (String) arguments[0];
-          sent.add(sql);
-          watcher.accept(sql);
-          String words = lost;
-          if (words == null || !sql.contains(words)) {
-            return call(statement, method, arguments);
-          }
-          lost = null;
-          if (arrives) {
-            Object unheard = call(statement, method, arguments);
-          }
-          connection.abort(Runnable::run);
-          throw new SQLException("lost at " + sql, "08006");
+          return send((String) arguments[0], connection, statement, method, arguments);
         });
+  }
+
+  private @Nullable Object send(
+      String sql, Connection connection, Object target, Method method, Object[] arguments)
+      throws Throwable {
+    sent.add(sql);
+    watcher.accept(sql);
+    String words = lost;
+    if (words == null || !sql.contains(words)) {
+      return call(target, method, arguments);
+    }
+    lost = null;
+    if (arrives) {
+      Object unheard = call(target, method, arguments);
+    }
+    connection.abort(Runnable::run);
+    throw new SQLException("lost at " + sql, state);
   }
 
   private interface Handler {

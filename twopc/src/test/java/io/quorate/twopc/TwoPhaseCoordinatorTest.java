@@ -76,7 +76,7 @@ class TwoPhaseCoordinatorTest {
     try (TwoPhaseTransaction tx = banks.coordinator.begin()) {
       Sql.execute(tx.connection(banks.atA), "update account set cents = 1");
       PostgresBranch branch = (PostgresBranch) tx.parts()[0].branch();
-      assertThat(branch.endIfIdle()).isFalse();
+      assertThat(branch.hasOnlyRead()).isFalse();
       assertThatThrownBy(() -> Sql.execute(branch.own(), "select 1/0"))
           .isInstanceOf(SQLException.class);
       assertThat(branch.prepare()).isInstanceOf(Verdict.No.class);

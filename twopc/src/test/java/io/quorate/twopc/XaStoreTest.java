@@ -89,6 +89,8 @@ class XaStoreTest {
           Connection.class,
           (self, method, arguments) ->
               switch (method.getName()) {
+                case "getAutoCommit" -> true;
+                case "isClosed" -> false;
                 case "isValid" -> !broken.get();
                 case "getMetaData" -> about;
                 default -> null;
@@ -135,7 +137,7 @@ class XaStoreTest {
     two.broken.set(true);
     assertThat(run()).isInstanceOf(Outcome.Done.class);
     assertThat(two.resource.prepared).isEmpty();
-    assertThat(two.resource.asked).endsWith("commit", "commit");
+    assertThat(two.resource.asked).endsWith("commit", "recover", "commit");
     assertThat(two.open).as("connections, without the broken one").hasValue(1);
   }
 

@@ -23,9 +23,14 @@ class XactIdTest {
   private static XactId number(Connection connection) throws SQLException {
     connection.setAutoCommit(false);
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("select pg_current_xact_id(), " + XactId.LIFE)) {
+        ResultSet row =
+            statement.executeQuery(
+                "select pg_current_xact_id(), " + XactId.LIFE + ", " + ServerIdentity.START)) {
       row.next();
-      return new XactId(row.getString(1), row.getString(2));
+      return new XactId(
+          row.getString(1),
+          row.getString(2),
+          new ServerIdentity().of(connection, ServerIdentity.start(row, 3)));
     }
   }
 
@@ -70,13 +75,15 @@ class XactIdTest {
   @Test
   void a_clean_restart_forgets_nothing(@TempDir Path directory) throws Exception {
     XactId ours;
+    int port;
     try (EmbeddedPostgres server = MortalPostgres.start(directory, 0);
         Connection connection = Postgres.database(server, "postgres").getConnection()) {
       ours = number(connection);
+      port = server.getPort();
       Sql.execute(connection, "create table entry (id int)");
       connection.commit();
     }
-    try (EmbeddedPostgres server = MortalPostgres.start(directory, 0)) {
+    try (EmbeddedPostgres server = MortalPostgres.start(directory, port)) {
       PostgresStore store = new PostgresStore(Postgres.database(server, "postgres"));
       assertThat(store.readBack(ours.encode())).isInstanceOf(Verdict.Ok.class);
     }

@@ -9,6 +9,7 @@ import io.quorate.core.tx.log.LockHeldException;
 import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.SequenceConflictException;
+import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** A log that can be joined and whose appends are measured; all else passes through. */
@@ -83,5 +85,25 @@ record MeteredJoinableLog(MeteredLog metered, JoinableLog log) implements Joinab
   @Override
   public void close() {
     log.close();
+  }
+
+  @Override
+  public TransactionLog unwrapped() {
+    return log.unwrapped();
+  }
+
+  @Override
+  public void submit(LogRecord begin) throws SequenceConflictException {
+    log.submit(begin);
+  }
+
+  @Override
+  public List<LogRecord> readWithin(Connection callersTransaction, TxId tx) throws SQLException {
+    return log.readWithin(callersTransaction, tx);
+  }
+
+  @Override
+  public boolean borrowsFrom(DataSource pool) {
+    return log.borrowsFrom(pool);
   }
 }

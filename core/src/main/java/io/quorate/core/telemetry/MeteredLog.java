@@ -81,4 +81,9 @@ record MeteredLog(TransactionLog log, TxMetrics metrics, Ticker ticker) implemen
   public void close() {
     log.close();
   }
+
+  @Override
+  public TransactionLog unwrapped() {
+    return log.unwrapped();
+  }
 }

@@ -59,7 +59,8 @@ public sealed interface Outcome<R> {
    * Not finished. The coordinator, this one or the next, continues it automatically.
    *
    * @param direction which way it will end, as far as that is durably decided
-   * @param waitingFor the branches it waits for; empty where this process does not know
+   * @param waitingFor the branches it waits for, or the definition that is missing here; empty
+   *     where this process does not know
    */
   record Pending<R>(TxId id, Direction direction, List<String> waitingFor) implements Outcome<R> {
     public Pending {

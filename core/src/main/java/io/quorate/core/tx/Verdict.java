@@ -3,6 +3,8 @@ package io.quorate.core.tx;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A participant's answer to one call. Only {@link Ok}, {@link No} and {@link Conflict} are
@@ -55,8 +57,39 @@ public sealed interface Verdict {
    * @param cause what went wrong, for people to read
    */
   record Unknown(String cause) implements Verdict {
+    private static final String IN_PROGRESS = "an earlier call may still be in progress: ";
+    private static final Pattern RETRY_AFTER = Pattern.compile(" \\(retry after (\\d{1,4}) s\\)$");
+
     public Unknown {
       requireNonNull(cause, "cause");
+    }
+
+    /**
+     * The participant may still be working on an earlier attempt, so a saga must not undo the step.
+     * The cause says so.
+     */
+    public static Unknown inProgress(String cause) {
+      return new Unknown(IN_PROGRESS + cause);
+    }
+
+    /** Whether it was made by {@link #inProgress}. */
+    public boolean isInProgress() {
+      return cause.startsWith(IN_PROGRESS);
+    }
+
+    /**
+     * The same with the least pause before the next attempt: whole seconds, up to an hour. The
+     * cause says so.
+     */
+    public Unknown retryAfter(Duration pause) {
+      return new Unknown(cause + " (retry after " + Math.clamp(pause.toSeconds(), 0, 3600) + " s)");
+    }
+
+    /** The longer one of a planned pause and that of {@link #retryAfter}. */
+    public Duration pause(Duration planned) {
+      Matcher asked = RETRY_AFTER.matcher(cause);
+      Duration least = Duration.ofSeconds(asked.find() ? Long.parseLong(asked.group(1)) : 0);
+      return planned.compareTo(least) < 0 ? least : planned;
     }
   }
 

@@ -17,8 +17,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A directory of a local file system.
@@ -33,11 +33,13 @@ public final class FileSystemDisk implements Disk {
   private static final int OWNER_BYTES_MAX = 1024;
 
   /**
-   * The lock files this process holds, each with its owner's text. POSIX ties a lock to the process
-   * and drops it when the process closes <em>any</em> channel of the file, so a second opener must
-   * be turned away before it opens the file: only the process as a whole can know.
+   * Begins the names of system properties: one for each lock file that this process holds, with its
+   * owner's text. Unlike a static field, they are the same for all class loaders. POSIX ties a lock
+   * to the process and drops it when the process closes <em>any</em> channel of the file, so a
+   * second opener must be turned away before it opens the file: only the process as a whole can
+   * know.
    */
-  private static final ConcurrentHashMap<Path, String> OWNED_HERE = new ConcurrentHashMap<>();
+  private static final String OWNED_HERE = "quorate.lock:";
 
   private final Path directory;
 
@@ -130,7 +132,7 @@ public final class FileSystemDisk implements Disk {
   @Override
   public AutoCloseable lock(String name, String owner) throws IOException {
     Path file = directory.toRealPath().resolve(name);
-    requireNotMine(file, owner);
+    String claim = claim(file, owner);
     FileChannel channel = null;
     boolean locked = false;
     try {
@@ -142,17 +144,25 @@ public final class FileSystemDisk implements Disk {
       locked = true;
     } finally {
       if (!locked) {
-        OWNED_HERE.remove(file);
-        if (channel != null) {
-          channel.close();
-        }
+        release(channel, claim);
       }
     }
     FileChannel held = channel;
     return () -> {
-      held.close();
-      OWNED_HERE.remove(file);
+      if (held.isOpen()) {
+        release(held, claim);
+      }
     };
+  }
+
+  private static void release(@Nullable FileChannel channel, String claim) throws IOException {
+    try {
+      if (channel != null) {
+        channel.close();
+      }
+    } finally {
+      System.clearProperty(claim);
+    }
   }
 
   /**
@@ -178,26 +188,27 @@ public final class FileSystemDisk implements Disk {
     }
   }
 
-  private static void requireNotMine(Path file, String owner) throws DiskOwnedException {
-    String mine = OWNED_HERE.putIfAbsent(file, owner);
+  private static String claim(Path file, String owner) throws DiskOwnedException {
+    String claim = OWNED_HERE + file;
+    Object mine = System.getProperties().putIfAbsent(claim, owner);
     if (mine != null) {
-      throw new DiskOwnedException(mine);
+      throw new DiskOwnedException(mine.toString());
     }
+    return claim;
   }
 
   @Override
   public void requireUnowned(String name) throws IOException {
     Path file = directory.toRealPath().resolve(name);
-    String mine = OWNED_HERE.get(file);
-    if (mine != null) {
-      throw new DiskOwnedException(mine);
-    }
+    String claim = claim(file, "a reader in this process");
     try (FileChannel channel = FileChannel.open(file, READ)) {
       if (channel.tryLock(LOCK_OFFSET, 1, true) == null) {
         throw new DiskOwnedException(ownerIn(channel));
       }
     } catch (NoSuchFileException never) {
       return; // No owner has been here.
+    } finally {
+      System.clearProperty(claim);
     }
   }
 

@@ -7,6 +7,7 @@ import io.quorate.core.tx.TxId;
 import io.quorate.twopc.Participant;
 import io.quorate.twopc.TwoPhaseTransaction;
 import jakarta.transaction.HeuristicMixedException;
+import jakarta.transaction.HeuristicRollbackException;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,9 @@ import org.slf4j.LoggerFactory;
 /** One transaction, for one thread at a time. */
 final class JtaTransaction implements Transaction {
   private static final Logger LOGGER = LoggerFactory.getLogger(JtaTransactions.class);
+
+  private static final Pattern NOTHING_LEFT =
+      Pattern.compile("\\S+ (NOTHING|[A-Z_: ]*it (has|was) rolled back)");
 
   private final TwoPhaseTransaction tx;
   private final List<Synchronization> synchronizations = new ArrayList<>(0);
@@ -38,10 +43,23 @@ final class JtaTransaction implements Transaction {
   private final List<Synchronization> interposed = new ArrayList<>(0);
 
   private @Nullable Map<Object, @Nullable Object> resources;
+
+  /** Whether {@code afterCompletion} is being called. */
+  private volatile boolean completing;
+
   private volatile int status = Status.STATUS_ACTIVE;
 
-  JtaTransaction(TwoPhaseTransaction tx) {
+  /** The transaction in whose {@code afterCompletion} this one began. */
+  private final @Nullable JtaTransaction outer;
+
+  JtaTransaction(TwoPhaseTransaction tx, @Nullable JtaTransaction before) {
     this.tx = tx;
+    this.outer = before != null && before.completing ? before : null;
+  }
+
+  /** What the thread has when this one is over. */
+  @Nullable JtaTransaction successor() {
+    return outer != null && outer.completing ? outer : null;
   }
 
   Object key() {
@@ -53,6 +71,10 @@ final class JtaTransaction implements Transaction {
       resources = new HashMap<>();
     }
     return resources;
+  }
+
+  boolean isCompleting() {
+    return completing;
   }
 
   boolean isOver() {
@@ -131,7 +153,7 @@ final class JtaTransaction implements Transaction {
   @Override
   public void commit() throws RollbackException, HeuristicMixedException, SystemException {
     requireActive();
-    RuntimeException cause = beforeCompletion();
+    Throwable cause = beforeCompletion();
     status = Status.STATUS_COMMITTING;
     Outcome<TxId> outcome = tx.commit();
     boolean forward =
@@ -145,6 +167,11 @@ final class JtaTransaction implements Transaction {
     } else if (outcome instanceof Outcome.Undone || backward) {
       ended(Status.STATUS_ROLLEDBACK);
       throw caused(new RollbackException(text(outcome)), cause);
+    } else if (outcome instanceof Outcome.Hazard<TxId> hazard
+        && hazard.facts().stream().allMatch(JtaTransaction::leavesNothing)) {
+      ended(Status.STATUS_ROLLEDBACK);
+      JtaTransaction.<RuntimeException>throwUndeclared(
+          new HeuristicRollbackException(text(outcome)));
     } else {
       ended(Status.STATUS_UNKNOWN);
       if (outcome instanceof Outcome.Hazard) {
@@ -152,6 +179,20 @@ final class JtaTransaction implements Transaction {
       }
       throw failure(text(outcome), cause);
     }
+  }
+
+  /** Whether a fact of a hazard is about a branch that was rolled back or has only read. */
+  private static boolean leavesNothing(String fact) {
+    return NOTHING_LEFT.matcher(fact).lookingAt();
+  }
+
+  /**
+   * The interfaces declare it; {@link JtaTransactions#commit} cannot, or its callers would not
+   * compile.
+   */
+  @SuppressWarnings("unchecked") // Erasure is the purpose.
+  private static <T extends Exception> void throwUndeclared(Exception thrown) throws T {
+    throw (T) thrown;
   }
 
   private static String text(Outcome<TxId> outcome) {
@@ -169,17 +210,20 @@ final class JtaTransaction implements Transaction {
    * Calls the synchronizations, which may still write. If one throws, the transaction is rolled
    * back.
    */
-  private @Nullable RuntimeException beforeCompletion() {
+  private @Nullable Throwable beforeCompletion() {
     try {
-      // By index: each may register more.
-      for (int i = 0; i < synchronizations.size() && !tx.isRollbackOnly(); i++) {
-        synchronizations.get(i).beforeCompletion();
-      }
-      for (int i = 0; i < interposed.size() && !tx.isRollbackOnly(); i++) {
-        interposed.get(i).beforeCompletion();
+      // By index: each may register more, of either kind.
+      int plain = 0;
+      int last = 0;
+      while (!tx.isRollbackOnly() && plain + last < synchronizations.size() + interposed.size()) {
+        Synchronization next =
+            plain < synchronizations.size()
+                ? synchronizations.get(plain++)
+                : interposed.get(last++);
+        next.beforeCompletion();
       }
       return null;
-    } catch (RuntimeException refused) {
+    } catch (Throwable refused) {
       tx.setRollbackOnly(refused.toString());
       return refused;
     }
@@ -187,15 +231,17 @@ final class JtaTransaction implements Transaction {
 
   private void ended(int as) {
     status = as;
+    completing = true;
     tell(interposed, as);
     tell(synchronizations, as);
+    completing = false;
   }
 
   private void tell(List<Synchronization> all, int as) {
     for (Synchronization each : all) {
       try {
         each.afterCompletion(as);
-      } catch (RuntimeException failed) {
+      } catch (Throwable failed) {
         LOGGER.warn("synchronization failed after the end tx={}", tx.id(), failed);
       }
     }
@@ -205,8 +251,13 @@ final class JtaTransaction implements Transaction {
   public void rollback() {
     requireActive();
     status = Status.STATUS_ROLLING_BACK;
-    tx.rollback("rolled back by the application");
-    ended(Status.STATUS_ROLLEDBACK);
+    int result = Status.STATUS_UNKNOWN;
+    try {
+      tx.rollback("rolled back by the application");
+      result = Status.STATUS_ROLLEDBACK;
+    } finally {
+      ended(result);
+    }
   }
 
   private static <T extends Exception> T caused(T exception, @Nullable Throwable cause) {

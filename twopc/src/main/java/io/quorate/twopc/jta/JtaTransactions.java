@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #commit} returns once it is decided that all participants commit, even if one is
  * unavailable and follows later. {@link RollbackException}: all is rolled back. {@link
  * HeuristicMixedException}: a participant did the opposite of what was decided. {@link
- * SystemException}: the outcome is not known yet; the coordinator continues the transaction.
+ * jakarta.transaction.HeuristicRollbackException}, which only the interfaces declare: all did.
+ * {@link SystemException}: the outcome is not known yet; the coordinator continues the transaction.
  *
  * <p>Resources that an application enlists itself are recovered through the {@link Participant#xa}s
  * that the coordinator was opened with: there must be one for each database.
@@ -93,7 +94,7 @@ public final class JtaTransactions
     } catch (IllegalStateException stopped) {
       throw JtaTransaction.failure(String.valueOf(stopped.getMessage()), stopped);
     }
-    mine.tx = new JtaTransaction(tx);
+    mine.tx = new JtaTransaction(tx, mine.tx);
   }
 
   @Override
@@ -102,7 +103,7 @@ public final class JtaTransactions
     try {
       tx.commit();
     } finally {
-      here.get().tx = null;
+      dissociate(tx);
     }
   }
 
@@ -112,7 +113,14 @@ public final class JtaTransactions
     try {
       tx.rollback();
     } finally {
-      here.get().tx = null;
+      dissociate(tx);
+    }
+  }
+
+  /** A transaction that a synchronization has begun and not ended stays with the thread. */
+  private void dissociate(JtaTransaction ended) {
+    if (ended.equals(here.get().tx) || open() == null) {
+      here.get().tx = ended.successor();
     }
   }
 
@@ -156,7 +164,7 @@ public final class JtaTransactions
 
   @Override
   public void resume(Transaction suspended) throws InvalidTransactionException {
-    if (!(suspended instanceof JtaTransaction tx) || tx.isOver()) {
+    if (!(suspended instanceof JtaTransaction tx) || (tx.isOver() && !tx.isCompleting())) {
       throw new InvalidTransactionException(
           suspended + " (expected: one of this manager's that has not ended)");
     }

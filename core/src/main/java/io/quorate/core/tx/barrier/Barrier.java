@@ -177,7 +177,8 @@ public final class Barrier {
         boolean again =
             kind == SqlFailures.CONTENTION
                 || kind == SqlFailures.BLOCKED
-                || kind == SqlFailures.DUPLICATE;
+                || kind == SqlFailures.DUPLICATE
+                || SqlFailures.READ_ONLY.equals(failure.getSQLState());
         if (!again || !RETRY.allowsAfter(attempt)) {
           return new Verdict.Unknown("not done: " + failure.getMessage());
         }
@@ -207,6 +208,9 @@ public final class Barrier {
         return commit(connection, ref, decideAlone(connection, ref, work));
       } catch (SQLException | RuntimeException | Error e) {
         rollBack(connection, e);
+        if (e instanceof SQLException failure) {
+          SqlFailures.evictIfReadOnly(connection, failure);
+        }
         throw e;
       } finally {
         restore(connection, autoCommit);
@@ -229,6 +233,7 @@ public final class Barrier {
       rollBack(connection, failure);
       // Should it have committed all the same, the branch's row says so.
       return SqlFailures.of(failure) == SqlFailures.CONNECTION
+              && !SqlFailures.READ_ONLY.equals(failure.getSQLState())
           ? Optional.of(unanswered(failure))
           : Optional.empty();
     }

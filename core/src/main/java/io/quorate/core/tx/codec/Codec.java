@@ -7,6 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -259,5 +261,17 @@ public final class Codec<T extends @Nullable Object> {
   @FunctionalInterface
   private interface Work<R extends @Nullable Object> {
     R run() throws Exception;
+  }
+
+  /**
+   * Whether two encodings stand for equal values: a codec that encrypts gives other bytes each
+   * time.
+   */
+  public boolean isSame(byte[] first, byte[] second) {
+    try {
+      return Arrays.equals(first, second) || Objects.deepEquals(decode(first), decode(second));
+    } catch (PayloadException ofAnotherType) {
+      return false;
+    }
   }
 }

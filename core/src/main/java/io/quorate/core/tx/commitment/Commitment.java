@@ -1,6 +1,7 @@
 package io.quorate.core.tx.commitment;
 
 import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.commitment.BranchState.Status;
@@ -23,10 +24,14 @@ import io.quorate.core.tx.machine.UnreadableHistoryException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 
 /** Atomic commitment as a pure protocol; the package description has its states. */
 public final class Commitment implements TransactionProtocol<CommitmentState> {
@@ -287,7 +292,45 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
   }
 
   @Override
+  public boolean isSameInput(byte[] first, byte[] second) {
+    Opening one = Opening.decode(first);
+    Opening other = Opening.decode(second);
+    if (one.branches().size() != other.branches().size()) {
+      return false;
+    }
+    for (int i = 0; i < one.branches().size(); i++) {
+      BranchPlan was = one.branches().get(i);
+      BranchPlan is = other.branches().get(i);
+      if (!was.name().equals(is.name())
+          || !was.participant().equals(is.participant())
+          || !participants.isSameInput(is.participant(), was.input(), is.input())) {
+        return false;
+      }
+    }
+    return Arrays.equals(
+        first,
+        new Opening(other.timeout(), one.branches(), other.closed(), other.held(), other.staged())
+            .encode());
+  }
+
+  @Override
+  public Optional<Semaphore> slots(CommitmentState state, Call call) {
+    BranchState branch = state.branch(call.ref().branch());
+    return branch == null ? Optional.empty() : participants.slots(branch.plan().participant());
+  }
+
+  @Override
+  public boolean isWanted(CommitmentState state, Call call) {
+    return call.ref().phase() != Phase.TRY || state.course() != Course.CANCEL;
+  }
+
+  @Override
   public Verdict perform(CommitmentState state, Call call) {
+    return perform(state, call, thrown -> {});
+  }
+
+  @Override
+  public Verdict perform(CommitmentState state, Call call, Consumer<Throwable> failed) {
     BranchState branch = state.branch(call.ref().branch());
     if (branch == null) {
       throw new IllegalStateException("branch " + call.ref().branch() + " was never taken in");
@@ -298,6 +341,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
       if (thrown instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
+      failed.accept(thrown);
       return new Verdict.Unknown(thrown.toString());
     }
   }

@@ -2,6 +2,9 @@ package io.quorate.core.tx.commitment;
 
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Verdict;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the participants that hold the branches of transactions. Safe for use by many threads. */
@@ -30,4 +33,14 @@ public interface Participants {
    *     a try
    */
   Verdict perform(BranchRef ref, BranchPlan branch, byte @Nullable [] held) throws Exception;
+
+  /** Bounds the calls to a participant: each takes a permit. */
+  default Optional<Semaphore> slots(String participant) {
+    return Optional.empty();
+  }
+
+  /** Whether two inputs for a participant are equal in value. Pure. */
+  default boolean isSameInput(String participant, byte[] first, byte[] second) {
+    return Arrays.equals(first, second);
+  }
 }

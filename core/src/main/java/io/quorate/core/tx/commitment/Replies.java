@@ -27,6 +27,9 @@ final class Replies {
   private static final Duration POLL_MIN = Duration.ofMillis(10);
   private static final Duration POLL_MAX = Duration.ofDays(1);
 
+  /** After so many attempts, what may be a call in progress is more likely a refusal. */
+  private static final int IN_PROGRESS_MAX = 20;
+
   private final Turn turn;
 
   Replies(Turn turn) {
@@ -112,9 +115,11 @@ final class Replies {
       case Verdict.No(String reason) -> park(branch, attempt, "refused: " + reason);
       case Verdict.Conflict(String fact) ->
           turn.note(new Fact.Conflicted(name, call.ref().phase(), fact));
-      case Verdict.Unknown(String cause) -> {
+      case Verdict.Unknown unknown -> {
+        String cause = unknown.cause();
         Retry deliveries = turn.terms(branch).deliveries();
-        if (deliveries.allowsAfter(attempt)) {
+        if (deliveries.allowsAfter(attempt)
+            && (!unknown.isInProgress() || attempt < IN_PROGRESS_MAX)) {
           turn.note(
               new Fact.Tried(name, attempt, turn.now.plus(pause(deliveries, call, cause)), cause));
         } else {
@@ -136,7 +141,7 @@ final class Replies {
 
   private Duration pause(Retry retry, Call call, String cause) {
     long seed = turn.tx.value().hashCode() * 31L + call.ref().branch().hashCode();
-    Duration pause = retry.pauseAfter(call.ref().attempt(), seed);
+    Duration pause = new Verdict.Unknown(cause).pause(retry.pauseAfter(call.ref().attempt(), seed));
     turn.emit(new TxEvent.RetryScheduled(turn.tx, call.ref(), pause, cause));
     return pause;
   }

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.internal;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLRecoverableException;
@@ -10,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** The kind of failure behind an {@link SQLException}, for PostgreSQL, H2 and MariaDB. */
 public enum SqlFailures {
   /**
-   * The connection is broken, or none could be opened. The work was not done, unless it was COMMIT.
+   * The connection is broken or cannot write, or none could be opened. The work was not done,
+   * unless it was COMMIT.
    */
   CONNECTION,
   /** Another transaction was in the way (deadlock, serialization): try again at once. */
@@ -21,6 +23,9 @@ public enum SqlFailures {
   DUPLICATE,
   /** Anything else: trying again will not help by itself. */
   OTHER;
+
+  /** The SQLSTATE of a write to a standby, or to a server that was demoted. */
+  public static final String READ_ONLY = "25006";
 
   /** H2: connection broken, database closed, object closed, called at shutdown. */
   private static final Set<Integer> H2_CONNECTION = Set.of(90067, 90098, 90007, 90121);
@@ -57,6 +62,37 @@ public enum SqlFailures {
     return state.startsWith("40") || state.startsWith("23") || state.equals("25P02");
   }
 
+  /**
+   * Closes a connection that cannot write under its pool, which would keep it; returns whether it
+   * did.
+   */
+  public static boolean evictIfReadOnly(Connection connection, SQLException failure) {
+    if (!READ_ONLY.equals(failure.getSQLState())) {
+      return false;
+    }
+    try {
+      evict(connection);
+    } catch (SQLException | RuntimeException notAborted) {
+      failure.addSuppressed(notAborted);
+    }
+    return true;
+  }
+
+  /** Closes the physical connection, so that its pool replaces it. */
+  public static void evict(Connection connection) throws SQLException {
+    try {
+      // Agroal lends even an aborted connection again, unless it has an exception sorter.
+      if (connection.getClass().getName().startsWith("io.agroal.") && !connection.isClosed()) {
+        Object handler = connection.getClass().getMethod("getHandler").invoke(connection);
+        handler.getClass().getMethod("setFlushOnly").invoke(handler);
+      }
+    } catch (ReflectiveOperationException anotherVersion) {
+      throw new SQLException("the pool could not be told to drop a connection", anotherVersion);
+    } finally {
+      connection.abort(Runnable::run);
+    }
+  }
+
   private static SqlFailures ofOne(SQLException failure) {
     String state = failure.getSQLState() == null ? "" : failure.getSQLState();
     int code = failure.getErrorCode();
@@ -72,6 +108,7 @@ public enum SqlFailures {
     boolean gone =
         state.startsWith("08")
             || state.startsWith("57P0")
+            || state.equals(READ_ONLY)
             || state.startsWith("53")
             || H2_CONNECTION.contains(code)
             || failure instanceof SQLTransientConnectionException

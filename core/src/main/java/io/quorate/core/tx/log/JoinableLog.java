@@ -1,8 +1,11 @@
 package io.quorate.core.tx.log;
 
 import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.TxId;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import javax.sql.DataSource;
 
 /**
  * A log in a database, whose records can be written as part of the application's local transaction
@@ -39,4 +42,27 @@ public interface JoinableLog extends TransactionLog {
    */
   void append(Connection coordinatorsTransaction, Epoch epoch, LogRecord begin)
       throws SQLException, FencedException, SequenceConflictException;
+
+  /**
+   * As {@link #append(Connection, LogRecord)}, in a transaction of its own: for a process that does
+   * not hold the log.
+   *
+   * @throws SequenceConflictException when the transaction exists, perhaps by this very call
+   * @throws IndeterminateException when it is not known whether the record was written
+   */
+  default void submit(LogRecord begin) throws SequenceConflictException {
+    throw new UnsupportedOperationException(getClass().getSimpleName() + " takes no submissions");
+  }
+
+  /**
+   * As {@link #read}, as the caller's local transaction sees it, and without a second connection.
+   */
+  default List<LogRecord> readWithin(Connection callersTransaction, TxId tx) throws SQLException {
+    return read(tx);
+  }
+
+  /** Whether this log takes its connections from that pool. */
+  default boolean borrowsFrom(DataSource pool) {
+    return false;
+  }
 }

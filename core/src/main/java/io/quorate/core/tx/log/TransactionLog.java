@@ -117,6 +117,13 @@ public interface TransactionLog extends AutoCloseable {
   Instant now();
 
   /**
+   * The log that this one only decorates, or itself. Coordinators find by it that they share a log.
+   */
+  default TransactionLog unwrapped() {
+    return this;
+  }
+
+  /**
    * Writes what is queued, LAZY records included, releases the leases acquired here and all other
    * resources. Idempotent; every other method then throws {@link IllegalStateException}, except
    * {@link #release}, which does nothing.

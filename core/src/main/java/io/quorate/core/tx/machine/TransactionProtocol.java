@@ -5,8 +5,12 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.LogRecord;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 
 /**
  * One kind of transaction: a saga definition, a TCC or 2PC coordinator.
@@ -99,4 +103,41 @@ public interface TransactionProtocol<S> {
    * @param state the state that asked for the call
    */
   Verdict perform(S state, Call call);
+
+  /**
+   * As {@link #perform(Object, Call)}, for a runtime that logs failures.
+   *
+   * @param failed gets what the participant's code threw, if that became {@link Verdict.Unknown}
+   */
+  default Verdict perform(S state, Call call, Consumer<Throwable> failed) {
+    return perform(state, call);
+  }
+
+  /** Bounds the calls to a participant: each takes a permit, and its time limit begins then. */
+  default Optional<Semaphore> slots(S state, Call call) {
+    return Optional.empty();
+  }
+
+  /**
+   * Whether a running call still has a purpose. One that loses it by a cancel or a deadline is
+   * interrupted.
+   */
+  default boolean isWanted(S state, Call call) {
+    return true;
+  }
+
+  /** Whether two inputs are equal in value, although their bytes may differ. */
+  default boolean isSameInput(byte[] first, byte[] second) {
+    return Arrays.equals(first, second);
+  }
+
+  /**
+   * The input by which an operator takes a branch as done and gives its result.
+   *
+   * @throws ResolutionRefusedException when branches of this protocol take no result
+   */
+  default Input withResult(Resolution resolution, byte[] result, Instant now) {
+    throw new ResolutionRefusedException(
+        "result: given for a branch of %s (expected: none)".formatted(id()));
+  }
 }

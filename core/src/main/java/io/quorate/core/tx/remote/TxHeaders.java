@@ -39,8 +39,8 @@ public final class TxHeaders {
   public static final String STARTED = "Tx-Started";
 
   /**
-   * {@link BranchRef#key()}. For participants and proxies that know no more than that header:
-   * {@link #parse} does not read it.
+   * {@link BranchRef#key()} in quotes, as a structured-field string (RFC 8941). For participants
+   * and proxies that know no more than that header: {@link #parse} does not read it.
    */
   public static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
@@ -49,6 +49,11 @@ public final class TxHeaders {
    * io.quorate.core.tx.Verdict.Conflict}. Its value says nothing.
    */
   public static final String CONFLICT = "Tx-Conflict";
+
+  /**
+   * On an HTTP answer 409: a refusal, and not an earlier call in progress. Its value says nothing.
+   */
+  public static final String REFUSED = "Tx-Refused";
 
   /** The headers of a call, in the order of {@link #render}. */
   public static final List<String> NAMES =
@@ -69,7 +74,7 @@ public final class TxHeaders {
     headers.put(EPOCH, Long.toString(ref.epoch().number()));
     headers.put(EPOCH_OWNER, ref.epoch().owner());
     headers.put(STARTED, ref.startedAt().toString());
-    headers.put(IDEMPOTENCY_KEY, ref.key());
+    headers.put(IDEMPOTENCY_KEY, '"' + ref.key().replace("\\", "\\\\").replace("\"", "\\\"") + '"');
     return headers;
   }
 

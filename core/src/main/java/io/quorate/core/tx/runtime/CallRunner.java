@@ -7,11 +7,14 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Performs calls, each on a virtual thread of its own, and sees to it that each is answered once:
@@ -25,8 +28,9 @@ final class CallRunner {
   private final Timers timers;
   private final Duration grace;
   private final Observers observers;
-  private final Set<Running> running = ConcurrentHashMap.newKeySet();
-  private final UnderWay out = new UnderWay();
+  private final Set<Running<?>> running = ConcurrentHashMap.newKeySet();
+  private final InFlightCounter out = new InFlightCounter();
+  private final FailureLog failures = new FailureLog();
   private volatile boolean stopped;
 
   CallRunner(Timers timers, Duration grace, Observers observers) {
@@ -38,18 +42,21 @@ final class CallRunner {
   /**
    * Starts the call; {@code answer} gets its verdict, once, on a virtual thread. Once stopped,
    * nothing is started and {@code answer} is not called.
+   *
+   * @return cancels the call: interrupts it, and leaves it the rest of its time to end
    */
-  <S> void start(TransactionProtocol<S> protocol, S state, Call call, Consumer<Verdict> answer) {
-    Running run = new Running(call, () -> verdictOf(protocol, state, call), answer);
+  <S> Runnable start(
+      TransactionProtocol<S> protocol, S state, Call call, Consumer<Verdict> answer) {
+    Running<S> run = new Running<>(protocol, state, call, answer);
     out.begin();
     running.add(run);
     // Asked after it was added: stopping interrupts all it finds, and starting asks last.
     if (stopped) {
       run.discard();
-      return;
+    } else {
+      run.thread.start();
     }
-    run.timeout = after(call.timeout(), run::interrupt);
-    run.thread.start();
+    return run::cancel;
   }
 
   /**
@@ -60,22 +67,54 @@ final class CallRunner {
   <S> Verdict performHere(TransactionProtocol<S> protocol, S state, Call call) {
     out.begin();
     try {
-      return stopped
-          ? new Verdict.Unknown("the coordinator stopped")
-          : verdictOf(protocol, state, call);
+      if (stopped) {
+        return new Verdict.Unknown("the coordinator stopped");
+      }
+      AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
+      Verdict verdict = verdictOf(protocol, state, call, () -> {}, thrown::set);
+      report(protocol, call, verdict, thrown.get());
+      return verdict;
     } finally {
       out.end();
     }
   }
 
-  private <S> Verdict verdictOf(TransactionProtocol<S> protocol, S state, Call call) {
+  /**
+   * Waits for a slot, runs {@code begins}, and keeps the slot until the participant's code returns.
+   */
+  private <S> Verdict verdictOf(
+      TransactionProtocol<S> protocol,
+      S state,
+      Call call,
+      Runnable begins,
+      Consumer<Throwable> failed) {
     CallScope.Scope scope = observers.around(call.ref());
     try {
-      return requireNonNull(protocol.perform(state, call), "no verdict");
+      Optional<Semaphore> slots = protocol.slots(state, call);
+      if (slots.isPresent()) {
+        slots.get().acquire();
+      }
+      try {
+        begins.run();
+        return requireNonNull(protocol.perform(state, call, failed), "no verdict");
+      } finally {
+        slots.ifPresent(Semaphore::release);
+      }
+    } catch (InterruptedException waiting) {
+      Thread.currentThread().interrupt();
+      return new Verdict.Unknown("interrupted while waiting for a slot");
     } catch (Throwable thrown) {
+      failed.accept(thrown);
       return new Verdict.Unknown(thrown.toString());
     } finally {
       scope.close();
+    }
+  }
+
+  private void report(
+      TransactionProtocol<?> protocol, Call call, Verdict verdict, @Nullable Throwable thrown) {
+    if (verdict instanceof Verdict.Unknown(String cause) && !stopped) {
+      failures.failed(protocol.id(), call.ref(), cause, thrown);
     }
   }
 
@@ -104,7 +143,8 @@ final class CallRunner {
     running.forEach(Running::interrupt);
   }
 
-  private final class Running {
+  private final class Running<S> {
+    private final TransactionProtocol<S> protocol;
     private final Call call;
     private final Consumer<Verdict> answer;
 
@@ -119,10 +159,38 @@ final class CallRunner {
     private boolean interrupted;
     private volatile Timers.Timer timeout = NONE;
 
-    Running(Call call, Supplier<Verdict> verdict, Consumer<Verdict> answer) {
+    private volatile boolean cancelled;
+    private volatile @Nullable Throwable thrown;
+
+    Running(TransactionProtocol<S> protocol, S state, Call call, Consumer<Verdict> answer) {
+      this.protocol = protocol;
       this.call = call;
       this.answer = answer;
-      this.thread = Thread.ofVirtual().name("call ", 0).unstarted(() -> finish(verdict.get()));
+      this.thread =
+          Thread.ofVirtual()
+              .name("call ", 0)
+              .unstarted(
+                  () ->
+                      finish(
+                          verdictOf(
+                              protocol, state, call, this::limit, failure -> thrown = failure)));
+    }
+
+    /** The time limit counts neither the wait for a slot nor that for a processor. */
+    private void limit() {
+      timeout = after(call.timeout(), this::interrupt);
+    }
+
+    void cancel() {
+      decision.lock();
+      try {
+        if (!answered) {
+          cancelled = true;
+          thread.interrupt();
+        }
+      } finally {
+        decision.unlock();
+      }
     }
 
     /** Time is up, or the coordinator closes: the call has a moment to end by itself. */
@@ -165,7 +233,11 @@ final class CallRunner {
         decision.unlock();
       }
       try {
-        answer.accept(cutShort && verdict instanceof Verdict.Unknown ? noAnswer() : verdict);
+        Verdict taken = cutShort && verdict instanceof Verdict.Unknown ? noAnswer() : verdict;
+        if (!cancelled) {
+          report(protocol, call, taken, thrown);
+        }
+        answer.accept(taken);
       } finally {
         discard();
       }

@@ -2,6 +2,7 @@ package io.quorate.core.tx.runtime;
 
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.internal.BoundedWait;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.TransactionLog;
@@ -13,6 +14,8 @@ final class LeaseKeeper {
   private static final Ticker TICKER = Ticker.system();
   private static final Duration ASK_AGAIN_MAX = Duration.ofSeconds(1);
 
+  private static final Duration RELEASE_MAX = Duration.ofSeconds(3);
+
   private final TransactionRuntime runtime;
   private volatile boolean stopped;
 
@@ -20,12 +23,29 @@ final class LeaseKeeper {
     this.runtime = runtime;
   }
 
-  static Epoch acquire(TransactionLog log, RuntimeConfig config) throws EpochHeldException {
+  /** One attempt to acquire a log. */
+  interface Attempt<T> {
+    T make() throws EpochHeldException;
+  }
+
+  /** Does not wait long for a log that hangs: the lease runs out by itself. */
+  static void release(TransactionLog log, Epoch epoch) {
+    boolean unused = BoundedWait.run("quorate-release", RELEASE_MAX, () -> log.release(epoch));
+  }
+
+  static <T> T acquire(Attempt<T> attempt, RuntimeConfig config) throws EpochHeldException {
     long deadline = TICKER.nanos() + config.acquireWait().toNanos();
     while (true) {
       try {
-        return log.acquire(config.owner(), config.lease());
+        return attempt.make();
       } catch (EpochHeldException held) {
+        if (SharedEpoch.isHeldHere(held, config)) {
+          throw new EpochHeldException(
+              "the log (expected: one log object for all coordinators of this JVM, or a shard for"
+                  + " each)",
+              held.holder(),
+              held.remaining());
+        }
         long left = deadline - TICKER.nanos();
         if (left <= 0 || Thread.currentThread().isInterrupted()) {
           throw held;
@@ -37,9 +57,11 @@ final class LeaseKeeper {
     }
   }
 
+  /** On a platform thread: steps that compute can occupy all carriers of virtual ones. */
   void start() {
     runtime.after(
-        runtime.config().lease().dividedBy(3), () -> Thread.startVirtualThread(this::renew));
+        runtime.shared().lease().dividedBy(3),
+        () -> Thread.ofPlatform().daemon().name("quorate-lease").start(this::renew));
   }
 
   private void renew() {

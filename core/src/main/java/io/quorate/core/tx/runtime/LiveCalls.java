@@ -8,6 +8,8 @@ import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Input;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveCalls<S> {
   private final LiveTransaction<S> live;
-  private int out;
+
+  /** A call on another thread. */
+  private record Out(Call call, Runnable cancel) {}
+
+  private final List<Out> out = new ArrayList<>(0);
 
   /**
    * The caller that began it on the present thread, and is answered there; {@code null} otherwise.
@@ -33,7 +39,7 @@ final class LiveCalls<S> {
 
   /** How many are out on other threads. */
   int out() {
-    return out;
+    return out.size();
   }
 
   boolean areMadeHere() {
@@ -84,16 +90,32 @@ final class LiveCalls<S> {
       waiting.add(call);
       return;
     }
-    out++;
-    live.runtime()
-        .calls()
-        .start(live.protocol(), live.current(), call, verdict -> live.answered(call, verdict));
+    Runnable cancel =
+        live.runtime()
+            .calls()
+            .start(live.protocol(), live.current(), call, verdict -> live.answered(call, verdict));
+    out.add(new Out(call, cancel));
+  }
+
+  /** Interrupts the calls that have lost their purpose since that state. */
+  void cancelUnwanted(S before) {
+    for (Out each : out) {
+      if (live.protocol().isWanted(before, each.call)
+          && !live.protocol().isWanted(live.current(), each.call)) {
+        each.cancel.run();
+      }
+    }
   }
 
   /** The answer to a call that was out is to be taken in. */
   void answered(Call call, Verdict verdict)
       throws FencedException, SequenceConflictException, LogFullException {
-    out--;
+    for (int i = 0; i < out.size(); i++) {
+      if (out.get(i).call.equals(call)) {
+        out.remove(i);
+        break;
+      }
+    }
     boolean unused = live.take(new Input.Reply(call, verdict, live.runtime().now()));
   }
 

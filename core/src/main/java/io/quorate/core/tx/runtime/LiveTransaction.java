@@ -6,7 +6,6 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.IndeterminateException;
-import io.quorate.core.tx.log.LockHeldException;
 import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.LogUnavailableException;
@@ -22,11 +21,12 @@ import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.machine.Transition;
 import io.quorate.core.tx.machine.TxEvent;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
+import io.quorate.core.tx.runtime.LogWriter.Move;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,9 +43,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveTransaction<S> {
 
-  /** A bound on how often one input is tried anew because locks were refused to it. */
-  private static final int LOCK_REFUSALS_MAX = 1_000;
-
   /** One piece of work, and what to do with it where the transaction has left memory meanwhile. */
   private record Job<S>(Work<S> work, Runnable ifGone) {}
 
@@ -54,28 +51,23 @@ final class LiveTransaction<S> {
         throws FencedException, SequenceConflictException, LogFullException;
   }
 
-  /** Makes a transition, given the locks that were just refused. */
-  private interface Move<S> {
-    Transition<S> make(Map<String, TxId> busyLocks) throws UnreadableHistoryException;
-  }
-
   private final TransactionRuntime runtime;
   private final TransactionProtocol<S> protocol;
   private final TxId tx;
   private final ConcurrentLinkedQueue<Job<S>> jobs = new ConcurrentLinkedQueue<>();
   private final AtomicInteger jobsLeft = new AtomicInteger();
 
-  // Touched by one job at a time only.
-  private @Nullable S state;
+  // Changed by one job at a time only.
+  private volatile @Nullable S state;
 
-  /** The first record, where it was written here: a LAZY one may not be in the log for others. */
-  private @Nullable LogRecord begun;
+  /** The first record, once it is known: a LAZY one may not be in the log for others. */
+  private volatile @Nullable LogRecord begun;
 
   private final LiveCalls<S> calls = new LiveCalls<>(this);
   private @Nullable Instant dueInLog;
   private @Nullable Instant wakeAt;
   private Timers.@Nullable Timer wake;
-  private boolean gone;
+  private volatile boolean gone;
   private @Nullable Runnable whenQuiet;
 
   LiveTransaction(TransactionRuntime runtime, TransactionProtocol<S> protocol, TxId tx) {
@@ -191,6 +183,14 @@ final class LiveTransaction<S> {
 
   /** A caller starts it again while it is under way: the same start waits for the same outcome. */
   void joinedBy(TransactionProtocol<?> asked, Start start) {
+    LogRecord first = begun;
+    if (first != null && Views.difference(asked, first, start.input()) == null) {
+      // Without a job, so that callers cannot pile them up. A state is set before it is told.
+      runtime.waits(tx, start.caller());
+      if (pending().isPresent()) {
+        return;
+      }
+    }
     submit(
         live -> {
           runtime.waits(tx, start.caller());
@@ -198,7 +198,19 @@ final class LiveTransaction<S> {
             live.answerIfKnown();
           }
         },
-        () -> runtime.begin(asked, tx, start.again()));
+        () -> {
+          if (begun == null || !start.caller().isDone()) {
+            runtime.begin(asked, tx, start.again());
+          }
+        });
+  }
+
+  /** Its direction and what it waits for, while it is in memory and unfinished; any thread. */
+  Optional<Outcome<byte[]>> pending() {
+    S now = state;
+    return now == null || gone
+        ? Optional.empty()
+        : Optional.of(protocol.standing(now).outcome()).filter(Outcome.Pending.class::isInstance);
   }
 
   /** Whether a start asks for the very transaction that has its id; tells the caller where not. */
@@ -252,7 +264,7 @@ final class LiveTransaction<S> {
             told.accept(null, refused);
             return;
           } catch (Exception | Error failed) {
-            told.accept(null, notTaken(failed));
+            told.accept(null, RequestDispatcher.notTaken(tx, failed));
             throw failed;
           }
           if (taken) {
@@ -262,17 +274,6 @@ final class LiveTransaction<S> {
           }
         },
         ifGone);
-  }
-
-  /** The exception for a caller when it is not known whether its input was taken. */
-  private RuntimeException notTaken(Throwable failed) {
-    return switch (failed) {
-      case LogUnavailableException away -> away;
-      case IndeterminateException unknown -> unknown;
-      case FencedException fenced ->
-          new CoordinatorStoppedException("another coordinator has taken over: " + fenced, fenced);
-      default -> new IllegalStateException("transaction %s: %s".formatted(tx, failed), failed);
-    };
   }
 
   private boolean put(Work<S> work, Runnable ifGone) {
@@ -340,6 +341,7 @@ final class LiveTransaction<S> {
 
   /** False where the transaction has left memory before the input could be given to it. */
   boolean take(Input input) throws FencedException, SequenceConflictException, LogFullException {
+    S before = current();
     try {
       move(stepping(input));
     } catch (SequenceConflictException overtaken) {
@@ -351,6 +353,9 @@ final class LiveTransaction<S> {
       }
       answerIfKnown();
       move(stepping(input));
+    }
+    if (!gone && (input instanceof Input.Cancel || input instanceof Input.Tick)) {
+      calls.cancelUnwanted(before);
     }
     return true;
   }
@@ -369,11 +374,12 @@ final class LiveTransaction<S> {
     boolean afterCrash =
         runtime.log().head(tx).map(head -> head.epoch() != runtime.epoch().number()).orElse(true);
     Recovery recovery = new Recovery(history, runtime.epoch(), runtime.now(), afterCrash);
+    begun = history.getFirst();
     state = null;
     dueInLog = history.getLast().due();
     move(busy -> protocol.recover(recovery, busy));
     if (!gone) {
-      runtime.takenUp(tx);
+      runtime.recovery().takenUp(tx);
     }
   }
 
@@ -384,29 +390,12 @@ final class LiveTransaction<S> {
 
   private void move(Move<S> move)
       throws FencedException, SequenceConflictException, LogFullException {
-    Map<String, TxId> busy = Map.of();
-    for (int refusals = 0; refusals < LOCK_REFUSALS_MAX; refusals++) {
-      Transition<S> transition;
-      try {
-        transition = move.make(busy);
-      } catch (UnreadableHistoryException unreadable) {
-        leave();
-        runtime.broken(tx, unreadable);
-        return;
-      }
-      try {
-        runtime.writer().append(transition.records());
-      } catch (LockHeldException held) {
-        Map<String, TxId> more = new HashMap<>(busy);
-        more.put(held.lock(), held.holder());
-        busy = Map.copyOf(more);
-        continue;
-      }
-      settle(transition);
-      return;
+    try {
+      settle(runtime.writer().write(tx, move));
+    } catch (UnreadableHistoryException unreadable) {
+      leave();
+      runtime.broken(tx, unreadable);
     }
-    throw new IllegalStateException(
-        "transaction " + tx + " was refused locks " + LOCK_REFUSALS_MAX + " times for one input");
   }
 
   private void settle(Transition<S> transition) {
@@ -436,6 +425,9 @@ final class LiveTransaction<S> {
         boolean unused = put(live -> live.take(new Input.Tick(runtime.now())), () -> {});
       }
       case Effect.Answer(Outcome<byte[]> outcome) -> {
+        if (outcome instanceof Outcome.Hazard<byte[]> hazard) {
+          FailureLog.hazard(hazard);
+        }
         calls.answer(outcome);
         runtime.tell(tx, outcome);
       }

@@ -2,6 +2,7 @@ package io.quorate.core.tx.runtime;
 
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.IndeterminateException;
 import io.quorate.core.tx.log.LockHeldException;
@@ -10,8 +11,12 @@ import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.machine.Transition;
+import io.quorate.core.tx.machine.UnreadableHistoryException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -23,6 +28,14 @@ final class LogWriter {
   static final Retry READ_BACK =
       Retry.exponential(Duration.ofMillis(20), Duration.ofSeconds(1)).attempts(60);
 
+  /** A bound on how often one input is tried anew because locks were refused to it. */
+  private static final int LOCK_REFUSALS_MAX = 1_000;
+
+  /** Makes a transition, given the locks that were just refused. */
+  interface Move<S> {
+    Transition<S> make(Map<String, TxId> busyLocks) throws UnreadableHistoryException;
+  }
+
   private final TransactionLog log;
   private final Epoch epoch;
   private final Retry readBack;
@@ -31,6 +44,28 @@ final class LogWriter {
     this.log = log;
     this.epoch = epoch;
     this.readBack = readBack;
+  }
+
+  /** Makes a transition whose records the log accepts, and returns it once they are appended. */
+  <S> Transition<S> write(TxId tx, Move<S> move)
+      throws FencedException,
+          SequenceConflictException,
+          LogFullException,
+          UnreadableHistoryException {
+    Map<String, TxId> busy = Map.of();
+    for (int refusals = 0; refusals < LOCK_REFUSALS_MAX; refusals++) {
+      Transition<S> transition = move.make(busy);
+      try {
+        append(transition.records());
+        return transition;
+      } catch (LockHeldException held) {
+        Map<String, TxId> more = new HashMap<>(busy);
+        more.put(held.lock(), held.holder());
+        busy = Map.copyOf(more);
+      }
+    }
+    throw new IllegalStateException(
+        "transaction " + tx + " was refused locks " + LOCK_REFUSALS_MAX + " times for one input");
   }
 
   /**

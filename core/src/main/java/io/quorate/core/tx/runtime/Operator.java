@@ -8,13 +8,16 @@ import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.Decision;
 import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.Resolution;
+import io.quorate.core.tx.machine.ResolutionRefusedException;
 import io.quorate.core.tx.machine.Standing;
+import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +109,82 @@ public final class Operator {
     requireNonNull(tx, "tx");
     requireNonNull(resolution, "resolution");
     return answer(runtime.feed(tx, now -> new Input.Resolve(resolution, now)));
+  }
+
+  /**
+   * Takes a saga's step as done, with the result that later steps and its compensation get.
+   *
+   * @param result as the step's codec encodes it
+   * @throws RuntimeException as {@link #resolve}
+   */
+  public Standing takeAsDone(TxId tx, String branch, byte[] result, String by, String why) {
+    requireNonNull(result, "result");
+    Resolution resolution = new Resolution(branch, Resolution.Action.TAKE_AS_DONE, by, why);
+    List<LogRecord> history = runtime.log().read(requireNonNull(tx, "tx"));
+    if (history.isEmpty()) {
+      throw new IllegalArgumentException("transaction " + tx + " is not known to this log");
+    }
+    try {
+      TransactionProtocol<?> protocol = runtime.views().reader(history.getFirst());
+      return answer(runtime.feed(tx, now -> protocol.withResult(resolution, result, now)));
+    } catch (UnreadableHistoryException unreadable) {
+      throw new IllegalStateException(
+          "transaction " + tx + " cannot be loaded: " + unreadable.getMessage(), unreadable);
+    }
+  }
+
+  /**
+   * Resolves the branches of all parked transactions that a filter accepts, one after the other:
+   * after an outage, for example. Conflicting results, and branches that the action does not fit,
+   * are left as they are.
+   *
+   * @return how many branches were resolved
+   * @throws RuntimeException as {@link #resolve}; what was resolved before stays so
+   */
+  public int resolveAll(
+      Predicate<ParkedBranch> filter, Resolution.Action action, String by, String why) {
+    requireNonNull(filter, "filter");
+    Resolution unused = new Resolution("", action, by, why); // Checks them.
+    int resolved = 0;
+    List<TxHead> page = parked(LIMIT_MAX);
+    while (!page.isEmpty()) {
+      for (TxHead head : page) {
+        for (ParkedBranch each : parkedBranches(head)) {
+          if (filter.test(each)
+              && fits(each.tx(), new Resolution(each.branch(), action, by, why))) {
+            resolved++;
+          }
+        }
+      }
+      page = list(Set.of(TxHead.Status.PARKED), page.getLast().tx(), LIMIT_MAX);
+    }
+    return resolved;
+  }
+
+  private List<ParkedBranch> parkedBranches(TxHead head) {
+    return runtime.views().of(head.tx()).stream()
+        .flatMap(
+            view ->
+                view.standing().branches().stream()
+                    .filter(branch -> branch.state() == Standing.State.PARKED)
+                    .map(
+                        branch ->
+                            new ParkedBranch(
+                                head.tx(),
+                                view.protocol(),
+                                branch.name(),
+                                branch.detail(),
+                                head.changedAt())))
+        .toList();
+  }
+
+  private boolean fits(TxId tx, Resolution resolution) {
+    try {
+      Standing unused = resolve(tx, resolution);
+      return true;
+    } catch (ResolutionRefusedException doesNotFit) {
+      return false;
+    }
   }
 
   /**

@@ -1,15 +1,19 @@
 package io.quorate.core.tx.runtime;
 
+import io.quorate.core.time.Timers;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.TxHead;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,28 +24,47 @@ import org.slf4j.LoggerFactory;
  * processes.
  *
  * <p>A transaction that cannot be loaded, because its definition is not registered, its records do
- * not fit or reading them fails, is skipped and logged ({@link SetAside}), and retried at growing
+ * not fit or reading them fails, is skipped and logged ({@link Quarantine}), and retried at growing
  * intervals or when a request for it comes; other transactions continue. Nothing but a newer epoch
  * or {@link #stop} ends the loop.
  */
 final class RecoveryLoop {
   private static final Logger LOGGER = LoggerFactory.getLogger(RecoveryLoop.class);
 
+  /** A transaction whose calls take longer leaves its slot to the next one. */
+  static final Duration SLOT_MAX = Duration.ofMillis(500);
+
   private final TransactionRuntime runtime;
   private final Semaphore slots;
   private final Semaphore nudges = new Semaphore(0);
   private final Set<TxId> revisits = ConcurrentHashMap.newKeySet();
-  private final SetAside aside;
-  private final UnderWay looking = new UnderWay();
+  private final Quarantine aside;
+  private final InFlightCounter looking = new InFlightCounter();
   private volatile boolean stopped;
+
+  /**
+   * Whether to look for what a closed runtime of this epoch has left: the log does not call it due.
+   */
+  private volatile boolean adopts;
 
   RecoveryLoop(TransactionRuntime runtime) {
     this.runtime = runtime;
     this.slots = new Semaphore(runtime.config().recoveriesMax());
-    this.aside = new SetAside(runtime::after, this::revisit);
+    this.aside = new Quarantine(runtime::after, this::revisit);
   }
 
   void start() {
+    for (TransactionRuntime other : runtime.shared().members()) {
+      other
+          .recovery()
+          .setAside(null, Integer.MAX_VALUE)
+          .forEach(skipped -> other.recovery().revisit(skipped.tx()));
+    }
+    if (runtime.isEpochReused()) {
+      adopts = true;
+      runtime.after(
+          runtime.config().lease(), () -> adopts = true); // LAZY first records show later.
+    }
     looking.begin();
     Thread.ofVirtual().name("quorate-recovery-" + runtime.epoch().number()).start(this::run);
   }
@@ -65,7 +88,11 @@ final class RecoveryLoop {
 
   /** Why a transaction is skipped; {@code null} where it is not. */
   @Nullable String whySetAside(TxId tx) {
-    return aside.why(tx);
+    return Stream.concat(Stream.of(runtime), runtime.shared().members().stream())
+        .map(member -> member.recovery().aside.why(tx))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
   /**
@@ -157,6 +184,10 @@ final class RecoveryLoop {
 
   /** One look at the log; says whether another would find more. */
   private boolean turn() throws FencedException {
+    if (adopts) {
+      adopt();
+      adopts = false;
+    }
     for (TxId tx : Set.copyOf(revisits)) {
       if (stopped) {
         return false;
@@ -165,7 +196,10 @@ final class RecoveryLoop {
       takeUp(tx);
     }
     int limit = runtime.config().recoveriesMax() * 4;
-    int limitMax = limit + aside.sizeMax() + runtime.live();
+    int limitMax = limit;
+    for (TransactionRuntime member : runtime.shared().members()) {
+      limitMax += member.recovery().aside.sizeMax() + member.live();
+    }
     for (; ; ) {
       List<TxHead> due = runtime.log().due(runtime.epoch(), limit);
       int taken = takeUp(due);
@@ -178,13 +212,44 @@ final class RecoveryLoop {
     }
   }
 
+  private void adopt() throws FencedException {
+    Set<TxHead.Status> open = Set.of(TxHead.Status.OPEN);
+    List<TxHead> page = runtime.log().list(open, null, Operator.LIMIT_MAX);
+    while (!page.isEmpty()) {
+      int unused = takeUp(page.stream().filter(head -> head.due() == null).toList());
+      page = runtime.log().list(open, page.getLast().tx(), Operator.LIMIT_MAX);
+    }
+  }
+
+  private boolean isKnown(TxId tx) {
+    return runtime.shared().members().stream()
+        .anyMatch(member -> member.live(tx) != null || member.recovery().aside.contains(tx));
+  }
+
+  /** Waits for a slot; the result gives it back, unless {@link #SLOT_MAX} has done so. */
+  private Runnable slot() {
+    slots.acquireUninterruptibly();
+    AtomicBoolean held = new AtomicBoolean(true);
+    Runnable release =
+        () -> {
+          if (held.getAndSet(false)) {
+            slots.release();
+          }
+        };
+    Timers.Timer limit = runtime.after(SLOT_MAX, release);
+    return () -> {
+      limit.cancel();
+      release.run();
+    };
+  }
+
   private int takeUp(List<TxHead> due) throws FencedException {
     int taken = 0;
     for (TxHead head : due) {
       if (stopped) {
         return 0;
       }
-      if (runtime.live(head.tx()) == null && !aside.contains(head.tx())) {
+      if (!isKnown(head.tx())) {
         takeUp(head.tx());
         taken++;
       }
@@ -194,10 +259,10 @@ final class RecoveryLoop {
 
   /** Loads a transaction, or skips it, so that its failure does not affect the next one. */
   private void takeUp(TxId tx) throws FencedException {
-    slots.acquireUninterruptibly();
+    Runnable release = slot();
     boolean handed = false;
     try {
-      runtime.load(tx, slots::release);
+      TransactionLoader.load(runtime, tx, release, loaded -> {});
       handed = true;
     } catch (LogUnavailableException away) {
       if (aside.put(tx, away.toString(), true)) {
@@ -210,7 +275,7 @@ final class RecoveryLoop {
       runtime.broken(tx, broken);
     } finally {
       if (!handed) {
-        slots.release();
+        release.run();
       }
     }
   }

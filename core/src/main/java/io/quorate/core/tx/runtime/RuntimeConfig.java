@@ -22,8 +22,8 @@ import java.util.List;
  * @param pollInterval how often the log is asked for transactions that are due: the longest delay
  *     until a start that another process wrote in a local transaction is found. 1 ms..1 min.
  *     Default 200 ms
- * @param recoveriesMax how many recovered transactions may have calls out at once. 1 to {@value
- *     #RECOVERIES_MAX}. Default 64
+ * @param recoveriesMax how many recovered transactions may have calls out at once; one that takes
+ *     longer than 500 ms stops counting. 1 to {@value #RECOVERIES_MAX}. Default 64
  * @param liveMax how many transactions may be under way in memory; more are rejected. 1 or more.
  *     Default 100 000, a few KiB each beside their payloads
  * @param putAsideAfter a transaction that waits longer than this before its next attempt is dropped

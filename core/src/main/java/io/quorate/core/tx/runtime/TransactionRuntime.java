@@ -8,7 +8,6 @@ import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.FencedException;
-import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.ProtocolId;
@@ -24,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,8 +54,10 @@ public final class TransactionRuntime implements AutoCloseable {
 
   private final TransactionLog log;
   private final Epoch epoch;
+  private final SharedEpoch shared;
+  private final boolean isEpochReused;
   private final RuntimeConfig config;
-  private final Map<ProtocolId, TransactionProtocol<?>> protocols;
+  private final Protocols protocols;
   private final Timers timers;
   private final LogWriter writer;
   private final CallRunner calls;
@@ -67,26 +67,28 @@ public final class TransactionRuntime implements AutoCloseable {
   private final Views views;
   private final Observers observers;
   private final Health health;
-  private final Askers askers = new Askers(this);
+  private final RequestDispatcher askers = new RequestDispatcher(this);
   private final Map<TxId, LiveTransaction<?>> live = new ConcurrentHashMap<>();
-  private final Callers callers = new Callers();
-  private final UnderWay driving = new UnderWay();
+  private final OutcomeWaiters callers = new OutcomeWaiters();
+  private final InFlightCounter driving = new InFlightCounter();
   private final AtomicReference<@Nullable CoordinatorStoppedException> stopped =
       new AtomicReference<>();
   private volatile boolean closing;
 
   private TransactionRuntime(
       TransactionLog log,
-      Epoch epoch,
+      SharedEpoch shared,
       RuntimeConfig config,
-      Map<ProtocolId, TransactionProtocol<?>> protocols,
+      Protocols protocols,
       Timers timers) {
     this.log = log;
-    this.epoch = epoch;
+    this.shared = shared;
+    this.epoch = shared.epoch();
+    this.isEpochReused = shared.hasServed(protocols.families());
     this.config = config;
     this.protocols = protocols;
     this.timers = timers;
-    this.views = new Views(log, epoch, protocols);
+    this.views = new Views(log, epoch, () -> protocols.with(shared));
     this.writer = new LogWriter(log, epoch, LogWriter.READ_BACK);
     this.observers = new Observers(config.observers());
     this.health = new Health(epoch, config.listeners());
@@ -98,11 +100,12 @@ public final class TransactionRuntime implements AutoCloseable {
 
   /**
    * Acquires the log, continues unfinished transactions and accepts new ones. The caller closes the
-   * log, after the runtime.
+   * log, after the runtime. Runtimes of different families on one log share its epoch.
    *
    * @throws io.quorate.core.tx.log.EpochHeldException when another owner holds the log for longer
    *     than {@link RuntimeConfig#acquireWait}
    * @throws IllegalArgumentException when two protocols have the same id
+   * @throws IllegalStateException when this log has an open runtime of the same family
    */
   public static TransactionRuntime open(
       TransactionLog log, List<? extends TransactionProtocol<?>> protocols, RuntimeConfig config)
@@ -118,17 +121,12 @@ public final class TransactionRuntime implements AutoCloseable {
       Function<Epoch, Timers> timers)
       throws io.quorate.core.tx.log.EpochHeldException {
     requireNonNull(log, "log");
-    Map<ProtocolId, TransactionProtocol<?>> byId = new ConcurrentHashMap<>();
-    for (TransactionProtocol<?> protocol : protocols) {
-      if (byId.put(protocol.id(), protocol) != null) {
-        throw new IllegalArgumentException(
-            "protocols: %s twice (expected: each once)".formatted(protocol.id()));
-      }
-    }
-    Epoch epoch = LeaseKeeper.acquire(log, config);
-    LOGGER.info("coordinator opened epoch={} protocols={}", epoch, byId.keySet());
+    Protocols all = new Protocols(protocols);
+    Function<SharedEpoch, TransactionRuntime> make =
+        shared -> new TransactionRuntime(log, shared, config, all, timers.apply(shared.epoch()));
     TransactionRuntime runtime =
-        new TransactionRuntime(log, epoch, config, byId, timers.apply(epoch));
+        LeaseKeeper.acquire(() -> SharedEpoch.join(log, all.families(), config, make), config);
+    LOGGER.info("coordinator opened epoch={} protocols={}", runtime.epoch, all);
     runtime.lease.start();
     runtime.recovery.start();
     return runtime;
@@ -138,8 +136,9 @@ public final class TransactionRuntime implements AutoCloseable {
    * Begins a transaction, or joins the one that has its id: an id stands for one transaction for as
    * long as the log remembers it.
    *
-   * @return the outcome, once it is known. Fails with {@link ReusedIdException} when the id stands
-   *     for another definition or input, {@link io.quorate.core.tx.log.LogFullException} or {@link
+   * @return the outcome, once it is known; cancel the future to stop waiting. Fails with {@link
+   *     ReusedIdException} when the id stands for another definition or input, {@link
+   *     io.quorate.core.tx.log.LogFullException} or {@link
    *     io.quorate.core.tx.log.LogUnavailableException} when the transaction was not begun
    * @throws OverloadedException when too many are under way
    * @throws CoordinatorStoppedException when this coordinator has stopped
@@ -180,7 +179,7 @@ public final class TransactionRuntime implements AutoCloseable {
   }
 
   private CompletableFuture<Outcome<byte[]>> start(ProtocolId id, TxId tx, Start start) {
-    TransactionProtocol<?> protocol = registered(id);
+    TransactionProtocol<?> protocol = protocols.require(id);
     requireRunning();
     if (live.size() >= config.liveMax() && !live.containsKey(tx)) {
       throw new OverloadedException(tx, config.liveMax());
@@ -206,16 +205,6 @@ public final class TransactionRuntime implements AutoCloseable {
     }
   }
 
-  private TransactionProtocol<?> registered(ProtocolId id) {
-    TransactionProtocol<?> protocol = protocols.get(id);
-    if (protocol == null) {
-      throw new IllegalArgumentException(
-          "%s is not registered with this coordinator (expected: one of %s)"
-              .formatted(id, protocols.keySet()));
-    }
-    return protocol;
-  }
-
   /** Looks at once for transactions that other processes added, by a joined start for example. */
   public void nudge() {
     recovery.nudge();
@@ -227,7 +216,25 @@ public final class TransactionRuntime implements AutoCloseable {
    * @return empty where neither the log nor this runtime knows the id (any more)
    */
   public Optional<Outcome<byte[]>> outcome(TxId tx) {
-    return views.outcome(tx, live.containsKey(tx));
+    return views.outcome(
+        tx, live.containsKey(tx), id -> !shared.of(id.family()).orElse(this).equals(this));
+  }
+
+  /** What to tell a caller that stops waiting, from memory: never waits for the log. */
+  public Outcome<byte[]> pending(TxId tx) {
+    return Optional.ofNullable(live(tx))
+        .flatMap(LiveTransaction::pending)
+        .orElseGet(() -> new Outcome.Pending<>(tx, Outcome.Direction.UNDECIDED, List.of()));
+  }
+
+  /** Captures the observers' context of this thread, for a start on another one. */
+  public CallScope.Surroundings here() {
+    return observers.here();
+  }
+
+  /** Whether an earlier runtime of the same family has written under this {@link #epoch}. */
+  public boolean isEpochReused() {
+    return isEpochReused;
   }
 
   /**
@@ -262,43 +269,17 @@ public final class TransactionRuntime implements AutoCloseable {
     return askers.ask(tx, input);
   }
 
-  /** Loads a transaction unless it is in memory, or cannot be loaded. */
-  void load(TxId tx, Runnable quiet) {
-    load(tx, quiet, loaded -> {});
+  /** Keeps it in memory, or returns the one that is there under its id. */
+  @Nullable LiveTransaction<?> admit(LiveTransaction<?> mine) {
+    return live.putIfAbsent(mine.tx(), mine);
   }
 
-  /**
-   * Loads a transaction unless it is in memory.
-   *
-   * @param quiet runs when it has no calls out, at once where it is not loaded here
-   * @param also gets the transaction before it can leave memory again
-   * @return false where it cannot be loaded
-   */
-  boolean load(TxId tx, Runnable quiet, Consumer<LiveTransaction<?>> also) {
-    List<LogRecord> history = log.read(tx);
-    if (history.isEmpty()) {
-      recovery.forget(tx);
-      quiet.run();
-      return false;
-    }
-    TransactionProtocol<?> protocol;
-    try {
-      protocol = views.reader(history.getFirst());
-    } catch (UnreadableHistoryException unreadable) {
-      broken(tx, unreadable);
-      quiet.run();
-      return false;
-    }
-    LiveTransaction<?> mine = LiveTransaction.recovering(this, protocol, tx, quiet);
-    LiveTransaction<?> other = live.putIfAbsent(tx, mine);
-    if (other != null) {
-      quiet.run();
-      also.accept(other);
-    } else {
-      also.accept(mine);
-      mine.go();
-    }
-    return true;
+  SharedEpoch shared() {
+    return shared;
+  }
+
+  Protocols protocols() {
+    return protocols;
   }
 
   void waits(TxId tx, CompletableFuture<Outcome<byte[]>> caller) {
@@ -343,7 +324,11 @@ public final class TransactionRuntime implements AutoCloseable {
     if (recovery.setAside(tx, reason)) {
       LOGGER.error("transaction skipped tx={} cause={}", tx, reason, expected ? null : why);
     }
-    tell(tx, new Outcome.Parked<>(tx, "", reason, 0));
+    tell(
+        tx,
+        why instanceof UnreadableHistoryException unreadable
+            ? unreadable.toOutcome(tx)
+            : new Outcome.Parked<>(tx, "", reason, 0));
   }
 
   void fenced(FencedException by) {
@@ -399,6 +384,8 @@ public final class TransactionRuntime implements AutoCloseable {
   void emit(TxEvent event) {
     if (event instanceof TxEvent.Ended) {
       recovery.forget(event.tx());
+    } else if (event instanceof TxEvent.Parked parked) {
+      FailureLog.parked(parked);
     }
     observers.emit(event);
   }
@@ -436,12 +423,8 @@ public final class TransactionRuntime implements AutoCloseable {
     }
   }
 
-  UnderWay driving() {
+  InFlightCounter driving() {
     return driving;
-  }
-
-  void takenUp(TxId tx) {
-    recovery.takenUp(tx);
   }
 
   Views views() {
@@ -478,7 +461,7 @@ public final class TransactionRuntime implements AutoCloseable {
     driving.awaitNone(config.callGrace());
     recovery.awaitStopped(config.callGrace());
     timers.close();
-    log.release(epoch);
+    shared.leave(this);
   }
 
   /**

@@ -11,19 +11,20 @@ import io.quorate.core.tx.machine.Recovery;
 import io.quorate.core.tx.machine.Standing;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
-import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What the log's records mean, by the protocols that are registered; changes nothing. */
 final class Views {
   private final TransactionLog log;
   private final Epoch epoch;
-  private final Map<ProtocolId, TransactionProtocol<?>> protocols;
+  private final Supplier<Collection<TransactionProtocol<?>>> protocols;
 
-  Views(TransactionLog log, Epoch epoch, Map<ProtocolId, TransactionProtocol<?>> protocols) {
+  Views(TransactionLog log, Epoch epoch, Supplier<Collection<TransactionProtocol<?>>> protocols) {
     this.log = log;
     this.epoch = epoch;
     this.protocols = protocols;
@@ -45,9 +46,13 @@ final class Views {
    *
    * @param underWay whether it was in memory before this call: its first record may be LAZY, and
    *     not be in the log for others yet
+   * @param isOthers whether a transaction is that of another coordinator on this log
    */
-  Optional<Outcome<byte[]>> outcome(TxId tx, boolean underWay) {
-    Optional<Outcome<byte[]>> known = of(tx).map(view -> view.standing().outcome());
+  Optional<Outcome<byte[]>> outcome(TxId tx, boolean underWay, Predicate<ProtocolId> isOthers) {
+    Optional<Outcome<byte[]>> known =
+        of(tx)
+            .filter(view -> !isOthers.test(view.protocol()))
+            .map(view -> view.standing().outcome());
     return known.isEmpty() && underWay
         ? Optional.of(new Outcome.Pending<>(tx, Outcome.Direction.UNDECIDED, List.of()))
         : known;
@@ -57,9 +62,7 @@ final class Views {
     try {
       return reader(history.getFirst()).standing(new Recovery(history, epoch, log.now(), true));
     } catch (UnreadableHistoryException unreadable) {
-      String why = String.valueOf(unreadable.getMessage());
-      return new Standing(
-          Outcome.Direction.UNDECIDED, List.of(), new Outcome.Parked<>(tx, "", why, 0));
+      return new Standing(Outcome.Direction.UNDECIDED, List.of(), unreadable.toOutcome(tx));
     }
   }
 
@@ -76,15 +79,19 @@ final class Views {
     } catch (RuntimeException odd) {
       throw new UnreadableHistoryException("the first record names no protocol: " + odd);
     }
-    TransactionProtocol<?> exact = protocols.get(id);
-    if (exact != null) {
-      return exact;
+    Collection<TransactionProtocol<?>> all = protocols.get();
+    for (TransactionProtocol<?> each : all) {
+      if (each.id().equals(id)) {
+        return each;
+      }
     }
-    return protocols.values().stream()
+    return all.stream()
         .filter(protocol -> protocol.reads(id))
         .max((a, b) -> Integer.compare(a.id().version(), b.id().version()))
         .orElseThrow(
-            () -> new UnreadableHistoryException(id + " is not registered with this coordinator"));
+            () ->
+                UnreadableHistoryException.notRegistered(
+                    id + " is not registered with this coordinator"));
   }
 
   /** How a start differs from the transaction that has its id; {@code null} where it does not. */
@@ -95,7 +102,7 @@ final class Views {
       return "another definition, " + id;
     }
     try {
-      return Arrays.equals(protocol.input(begin), input) ? null : "another input";
+      return protocol.isSameInput(protocol.input(begin), input) ? null : "another input";
     } catch (UnreadableHistoryException unreadable) {
       return "a start that cannot be read: " + unreadable.getMessage();
     }

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.TxId;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +31,7 @@ class TxHeadersTest {
             Map.entry("Tx-Epoch", "7"),
             Map.entry("Tx-Epoch-Owner", "node-1"),
             Map.entry("Tx-Started", "2026-01-31T12:00:00.000000001Z"),
-            Map.entry("Idempotency-Key", Refs.ref(Phase.CONFIRM).key()));
+            Map.entry("Idempotency-Key", "\"order/1%?#stock/CONFIRM\""));
     assertThat(TxHeaders.NAMES)
         .containsExactlyElementsOf(TxHeaders.render(Refs.ref(Phase.TRY)).keySet());
   }
@@ -129,5 +132,11 @@ class TxHeadersTest {
     assertThatExceptionOfType(MalformedHeaderException.class)
         .isThrownBy(() -> parsed(headers))
         .withMessageContaining(message);
+  }
+
+  @Test
+  void quotes_and_backslashes_in_a_key_are_escaped() {
+    var ref = new BranchRef(new TxId("a\"b\\"), "pay", Phase.TRY, 1, Epoch.NONE, Instant.EPOCH);
+    assertThat(TxHeaders.render(ref)).containsEntry("Idempotency-Key", "\"a\\\"b\\\\#pay/TRY\"");
   }
 }

@@ -180,13 +180,13 @@ class ContainmentTest {
       for (int attempt = 1; attempt <= 12; attempt++) {
         int reached = attempt;
         until(() -> attempts(runtime) >= reached);
-        Duration pause = SetAside.RETRY.pauseAfter(attempt, tx("sick").hashCode());
+        Duration pause = Quarantine.RETRY.pauseAfter(attempt, tx("sick").hashCode());
         rig.advance(pause.minusNanos(1));
         letTheLoopTurn();
         assertThat(attempts(runtime)).as("not before its time").isEqualTo(attempt);
         rig.advance(Duration.ofNanos(1));
       }
-      assertThat(SetAside.RETRY.pauseAfter(12, 7)).isLessThanOrEqualTo(Duration.ofMinutes(5));
+      assertThat(Quarantine.RETRY.pauseAfter(12, 7)).isLessThanOrEqualTo(Duration.ofMinutes(5));
     }
   }
 

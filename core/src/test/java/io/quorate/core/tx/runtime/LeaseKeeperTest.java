@@ -33,14 +33,14 @@ class LeaseKeeperTest {
   @Test
   void it_asks_again_when_the_lease_should_have_run_out() throws Exception {
     RuntimeConfig config = Rig.QUICK.withAcquireWait(Duration.ofMinutes(1));
-    assertThat(LeaseKeeper.acquire(heldFor(3), config).number()).isEqualTo(7);
+    assertThat(acquire(heldFor(3), config).number()).isEqualTo(7);
     assertThat(asked).hasValue(4);
   }
 
   @Test
   void without_patience_it_fails_at_once_and_names_the_holder() {
     RuntimeConfig config = Rig.QUICK.withAcquireWait(Duration.ZERO);
-    assertThatThrownBy(() -> LeaseKeeper.acquire(heldFor(3), config))
+    assertThatThrownBy(() -> acquire(heldFor(3), config))
         .isInstanceOf(EpochHeldException.class)
         .hasMessageContaining("ann");
     assertThat(asked).hasValue(1);
@@ -51,10 +51,14 @@ class LeaseKeeperTest {
     RuntimeConfig config = Rig.QUICK.withAcquireWait(Duration.ofMinutes(1));
     Thread.currentThread().interrupt();
     try {
-      assertThatThrownBy(() -> LeaseKeeper.acquire(heldFor(Integer.MAX_VALUE), config))
+      assertThatThrownBy(() -> acquire(heldFor(Integer.MAX_VALUE), config))
           .isInstanceOf(EpochHeldException.class);
     } finally {
       assertThat(Thread.interrupted()).isTrue();
     }
+  }
+
+  private static Epoch acquire(TransactionLog log, RuntimeConfig config) throws EpochHeldException {
+    return LeaseKeeper.acquire(() -> log.acquire(config.owner(), config.lease()), config);
   }
 }

@@ -161,8 +161,11 @@ class RecoveryLoopTest {
       assertThat(get(start(runtime, "b", "1"))).isInstanceOf(Outcome.Done.class);
       assertThat(runtime.outcome(tx("a")).orElseThrow())
           .isInstanceOfSatisfying(
-              Outcome.Parked.class,
-              parked -> assertThat(parked.why()).contains("late").contains("not registered"));
+              Outcome.Pending.class,
+              pending ->
+                  assertThat(pending.waitingFor().toString())
+                      .contains("late")
+                      .contains("not registered"));
     }
     try (TransactionRuntime runtime = rig.open(late)) {
       assertThat(get(runtime.start(late.id(), tx("a"), input("1"))))

@@ -214,11 +214,11 @@ final class BatchWriter implements Runnable {
         batch.forEach(append -> append.maybeWritten = true);
         return unanswered;
       } catch (SQLException failure) {
-        long pause = database.pauseNanos(attempt, startNanos);
+        long pause = database.pauseNanos(attempt, startNanos, failure);
         SqlFailures kind = SqlFailures.of(failure);
         boolean again =
             switch (kind) {
-              case CONNECTION, CONTENTION -> pause >= 0;
+              case CONNECTION, CONTENTION -> pause >= 0 && !(failure instanceof PoolWait.Exhausted);
               case DUPLICATE -> pause >= 0 && ++duplicates < DUPLICATES_MAX;
               case BLOCKED, OTHER -> false;
             };

@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
-import javax.sql.DataSource;
 
 /** A connection from the data source, given back as it was found. */
 final class Borrowed implements AutoCloseable {
@@ -30,13 +29,13 @@ final class Borrowed implements AutoCloseable {
     this.networkTimeoutMillis = networkTimeoutMillis;
   }
 
-  static Borrowed from(DataSource source, Use use, Duration ioTimeout) throws SQLException {
-    Connection connection = source.getConnection();
+  static Borrowed of(Connection connection, Use use, LogTables tables, Duration ioTimeout)
+      throws SQLException {
     try {
       boolean autoCommit = connection.getAutoCommit();
       int networkTimeoutMillis = limitWaiting(connection, Math.toIntExact(ioTimeout.toMillis()));
       int isolation = Connection.TRANSACTION_READ_COMMITTED;
-      if (use == Use.TRANSACTIONS) {
+      if (use == Use.TRANSACTIONS && !tables.setsIsolation()) {
         isolation = connection.getTransactionIsolation();
         if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
           connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);

@@ -14,14 +14,17 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Borrows connections, retries while the database is unavailable, and keeps callers' interrupts
  * from connections: work runs on threads of its own, because an interrupt closes the socket a
- * virtual thread reads from, and H2's files.
+ * virtual thread reads from, and H2's files. They are platform threads, so that steps which occupy
+ * all carriers of virtual ones do not delay the lease.
  */
 final class Database implements AutoCloseable {
 
@@ -37,19 +40,37 @@ final class Database implements AutoCloseable {
   /** Waiting for a database is measured in real time, whatever the log's ticker. */
   private static final Ticker REAL = Ticker.system();
 
+  private static final int CALLERS_MAX = 32;
+
   private final JdbcLogConfig config;
   private final LogTables tables;
   private final String lockEpoch;
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final PoolWait pool;
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(
+          Thread.ofPlatform().daemon().name("quorate-jdbc-", 0).factory());
+
+  private final ExecutorService updates =
+      Executors.newThreadPerTaskExecutor(
+          Thread.ofPlatform().daemon().name("quorate-jdbc-clock").factory());
+
+  /** Bounds the threads that work for callers. The lease and the clock do not wait behind those. */
+  private final Semaphore callers = new Semaphore(CALLERS_MAX, true);
 
   /** How many COMMITs ended without an answer, and how many of them are over for certain. */
   private final AtomicLong unanswered = new AtomicLong();
 
   private final AtomicLong settled = new AtomicLong();
 
+  /** Why and when work was last given up for want of a connection. */
+  private volatile @Nullable SQLException lastFailure;
+
+  private volatile long failedNanos;
+
   Database(JdbcLogConfig config, TableNames names, LogTables tables) {
     this.config = config;
     this.tables = tables;
+    this.pool = new PoolWait(config);
     this.lockEpoch = "select number from " + names.epoch() + " where shard = ? for update";
   }
 
@@ -57,11 +78,31 @@ final class Database implements AutoCloseable {
   <T> T query(String what, Work<T> work) {
     Work<T> durable =
         connection -> {
+          tables.requirePrimary(connection);
           T result = work.on(connection);
           tables.force(connection);
           return result;
         };
-    return onOwnThread(() -> patiently(what, () -> once(Borrowed.Use.STATEMENTS, durable)));
+    return forCaller(what, () -> once(Borrowed.Use.STATEMENTS, durable));
+  }
+
+  /** As {@link #transact}, for any number of callers at a time. */
+  <T> T submit(String what, Work<T> work) {
+    return forCaller(what, () -> once(Borrowed.Use.TRANSACTIONS, committed(work)));
+  }
+
+  private <T> T forCaller(String what, SqlCall<T> call) {
+    long startNanos = nanos();
+    callers.acquireUninterruptibly();
+    try {
+      SQLException failure = lastFailure;
+      if (failure != null && failedNanos - startNanos > 0) {
+        throw unavailable(what, failure); // Another caller has given up while this one waited.
+      }
+      return onOwnThread(() -> patiently(what, call));
+    } finally {
+      callers.release();
+    }
   }
 
   /** Runs one transaction; what it wrote is durable on return. */
@@ -97,7 +138,7 @@ final class Database implements AutoCloseable {
           }
         };
     try {
-      threads.execute(run);
+      updates.execute(run);
     } catch (RejectedExecutionException closed) {
       throw new IllegalStateException("the log is closed", closed);
     }
@@ -107,16 +148,24 @@ final class Database implements AutoCloseable {
   /** Runs statements once, without trying again, on the calling thread. */
   private <T> T once(Borrowed.Use use, Work<T> work) throws SQLException {
     try (Borrowed borrowed = borrow(use)) {
-      return work.on(borrowed.connection());
+      try {
+        return work.on(borrowed.connection());
+      } catch (SQLException failure) {
+        SqlFailures.evictIfReadOnly(borrowed.connection(), failure);
+        throw failure;
+      }
     }
   }
 
   Borrowed borrow(Borrowed.Use use) throws SQLException {
-    Borrowed borrowed = Borrowed.from(config.dataSource(), use, config.ioTimeout());
+    Borrowed borrowed = Borrowed.of(pool.connection(), use, tables, config.ioTimeout());
     try {
       settle(borrowed.connection());
       return borrowed;
     } catch (SQLException | RuntimeException | Error e) {
+      if (e instanceof SQLException failure) {
+        SqlFailures.evictIfReadOnly(borrowed.connection(), failure);
+      }
       borrowed.close();
       throw e;
     }
@@ -158,6 +207,13 @@ final class Database implements AutoCloseable {
     return left <= 0 ? -1 : Math.min(pause, left);
   }
 
+  /** The same after a failure. A pool may have many read-only connections: each is tried soon. */
+  long pauseNanos(int attempt, long startNanos, SQLException failure) {
+    return pauseNanos(
+        SqlFailures.READ_ONLY.equals(failure.getSQLState()) ? 1 + attempt / 16 : attempt,
+        startNanos);
+  }
+
   static long nanos() {
     return REAL.nanos();
   }
@@ -171,7 +227,9 @@ final class Database implements AutoCloseable {
 
   @Override
   public void close() {
+    updates.close();
     threads.close();
+    pool.close();
   }
 
   @FunctionalInterface
@@ -185,8 +243,13 @@ final class Database implements AutoCloseable {
       try {
         return call.call();
       } catch (SQLException failure) {
-        long pause = pauseNanos(attempt, startNanos);
-        if (pause < 0 || SqlFailures.of(failure) == SqlFailures.OTHER) {
+        long pause = pauseNanos(attempt, startNanos, failure);
+        SqlFailures kind = SqlFailures.of(failure);
+        if (pause < 0 || kind == SqlFailures.OTHER || failure instanceof PoolWait.Exhausted) {
+          if (kind == SqlFailures.CONNECTION) {
+            failedNanos = nanos();
+            lastFailure = failure;
+          }
           throw unavailable(what, failure);
         }
         LockSupport.parkNanos(pause);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.internal.BoundedWait;
 import io.quorate.core.tx.internal.SqlFailures;
 import io.quorate.core.tx.internal.SqlScript;
 import io.quorate.core.tx.log.EpochHeldException;
@@ -71,9 +72,12 @@ public final class JdbcTransactionLog implements JoinableLog {
   /** Ten years: longer leases are cut to it, so that their end can be written as a time. */
   private static final Duration LEASE_MAX = Duration.ofDays(3650);
 
+  /** After this time closing goes on in the background: the database hangs. */
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(12);
+
   private final JdbcLogConfig config;
   private final Database database;
-  private final LogTables tables;
+
   private final HeadQueries queries;
   private final Leases leases;
   private final LogClock clock;
@@ -88,7 +92,7 @@ public final class JdbcTransactionLog implements JoinableLog {
   private JdbcTransactionLog(JdbcLogConfig config, JdbcDialect dialect) {
     this.config = config;
     this.names = new TableNames(config.tablePrefix());
-    this.tables = LogTables.of(dialect, config.shard(), names);
+    LogTables tables = LogTables.of(dialect, config.shard(), names);
     this.database = new Database(config, names, tables);
     this.queries = new HeadQueries(config.shard(), names);
     this.clock = new LogClock(config, dialect, names);
@@ -102,8 +106,7 @@ public final class JdbcTransactionLog implements JoinableLog {
   }
 
   /**
-   * Opens the log; it costs one thread, a virtual one that purges, and, while there is work, one
-   * connection.
+   * Opens the log; it costs a few threads and, while there is work, one connection.
    *
    * @throws LogUnavailableException when the database does not answer, or has not got the tables
    * @throws TableVersionException when a newer release wrote the tables; nothing was changed
@@ -305,13 +308,36 @@ public final class JdbcTransactionLog implements JoinableLog {
   public void append(Connection coordinatorsTransaction, Epoch epoch, LogRecord begin)
       throws SQLException, FencedException, SequenceConflictException {
     requireJoinable(coordinatorsTransaction, begin);
-    tables.durably(coordinatorsTransaction);
+
     // Read before the row of the epoch is shared: the clock's ceiling is in that row.
     Instant now = now();
     if (!joinedBegin.holds(coordinatorsTransaction, epoch)) {
       throw new FencedException(epoch, newest());
     }
     joinedBegin.insert(coordinatorsTransaction, begin, now);
+  }
+
+  @Override
+  public void submit(LogRecord begin) throws SequenceConflictException {
+    JoinedBegin.requireJoinable(begin);
+    Instant now = now();
+    try {
+      if (!database.submit("submit", connection -> joinedBegin.tryInsert(connection, begin, now))) {
+        throw SequenceConflictException.begun(begin.tx());
+      }
+    } catch (LogUnavailableException away) {
+      throw new IndeterminateException(String.valueOf(away.getMessage()), away);
+    }
+  }
+
+  @Override
+  public List<LogRecord> readWithin(Connection callersTransaction, TxId tx) throws SQLException {
+    return queries.read(callersTransaction, tx);
+  }
+
+  @Override
+  public boolean borrowsFrom(DataSource pool) {
+    return config.dataSource().equals(pool);
   }
 
   @Override
@@ -395,9 +421,13 @@ public final class JdbcTransactionLog implements JoinableLog {
 
   @Override
   public void close() {
-    if (!closed.compareAndSet(false, true)) {
-      return;
+    if (closed.compareAndSet(false, true)
+        && !BoundedWait.run("quorate-jdbc-close", CLOSE_MAX, this::flushAndRelease)) {
+      LOG.warn("log closed without an answer of its database: shard={}", config.shard());
     }
+  }
+
+  private void flushAndRelease() {
     int lost = writer.close();
     purger.close();
     try {

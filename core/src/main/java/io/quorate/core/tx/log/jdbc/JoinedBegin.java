@@ -37,11 +37,13 @@ final class JoinedBegin {
         "insert into "
             + names.log()
             + " (shard, tx, seq, kind, forced, due, epoch, body) values (?, ?, 0, ?, ?, ?, 0, ?)";
+    // A key share conflicts with acquiring, which locks the row for update, and not with renewing:
+    // at REPEATABLE READ a stronger lock fails if the lease was renewed since the snapshot.
     holdEpoch =
-        "select number from "
-            + names.epoch()
-            + " where shard = ? for "
-            + (dialect == JdbcDialect.POSTGRESQL ? "share" : "update");
+        dialect == JdbcDialect.POSTGRESQL
+            ? "select number, %s from %s where shard = ? for key share"
+                .formatted(PostgresTables.SYNCHRONOUS, names.epoch())
+            : "select number from " + names.epoch() + " where shard = ? for update";
   }
 
   /** Checks everything that can be known without the database. */
@@ -64,7 +66,10 @@ final class JoinedBegin {
     }
   }
 
-  /** Whether {@code epoch} is the newest, and stays it until the connection's transaction ends. */
+  /**
+   * Whether {@code epoch} is the newest, and stays it until the connection's transaction ends. Its
+   * COMMIT then waits for the disk.
+   */
   boolean holds(Connection connection, Epoch epoch) throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(holdEpoch)) {
       select.setString(1, shard);
@@ -104,6 +109,16 @@ final class JoinedBegin {
       insert.setBigDecimal(5, dueSeconds);
       insert.setBytes(6, begin.body());
       insert.executeUpdate();
+    }
+  }
+
+  /** As {@link #insert}; false where the id is in use. */
+  boolean tryInsert(Connection connection, LogRecord begin, Instant now) throws SQLException {
+    try {
+      insert(connection, begin, now);
+      return true;
+    } catch (SequenceConflictException exists) {
+      return false;
     }
   }
 }

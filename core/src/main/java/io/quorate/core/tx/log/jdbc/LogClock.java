@@ -36,6 +36,9 @@ final class LogClock {
   private static final Logger LOG = LoggerFactory.getLogger(LogClock.class);
   private static final Duration AHEAD = Duration.ofSeconds(2);
 
+  /** A raise begins so long before it is needed: a busy pool then holds up no caller. */
+  private static final Duration EARLY = Duration.ofMillis(500);
+
   /** How long a raise is waited for, counted from its start; not at all after one that failed. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -132,10 +135,11 @@ final class LogClock {
   Instant now(Raise raise) {
     Raising current;
     boolean mine = false;
+    Optional<Instant> now;
     lock.lock();
     try {
-      Optional<Instant> now = known();
-      if (now.isPresent()) {
+      now = known();
+      if (now.isPresent() && (failing || now.get().plus(EARLY).isBefore(ceiling))) {
         return now.get();
       }
       @Nullable Raising underWay = raising;
@@ -150,6 +154,9 @@ final class LogClock {
     }
     if (mine) {
       begin(current, raise);
+    }
+    if (now.isPresent()) {
+      return now.get();
     }
     await(current);
     return stood();

@@ -23,14 +23,16 @@ sealed interface LogTables permits PostgresTables, H2Tables {
    */
   boolean write(Connection connection, BatchPlan plan) throws SQLException;
 
-  /** The writer has got this connection and keeps it for many batches. */
-  default void opened(Connection connection) throws SQLException {}
+  /** Whether each transaction chooses READ COMMITTED itself; otherwise the session is set to it. */
+  default boolean setsIsolation() {
+    return false;
+  }
 
-  /** The writer is about to give it back: as it was. */
-  default void closing(Connection connection) throws SQLException {}
-
-  /** Has the COMMIT of the transaction that begins here wait for the disk, whatever the default. */
+  /** Begins a transaction whose COMMIT waits for the disk, whatever the default. */
   default void durably(Connection connection) throws SQLException {}
+
+  /** Refuses to read from a server that cannot write: it may lack the latest records. */
+  default void requirePrimary(Connection connection) throws SQLException {}
 
   /** Makes durable what is committed, where COMMIT does not. */
   default void force(Connection connection) throws SQLException {}

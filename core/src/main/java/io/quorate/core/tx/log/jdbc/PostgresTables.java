@@ -1,6 +1,7 @@
 package io.quorate.core.tx.log.jdbc;
 
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.internal.SqlFailures;
 import io.quorate.core.tx.log.LogRecord;
 import java.math.BigDecimal;
 import java.sql.Connection;
@@ -26,11 +27,22 @@ final class PostgresTables implements LogTables {
   private static final String LOCK_TIMEOUT = "100ms";
 
   /** A role or database with asynchronous commit must not weaken what the log calls durable. */
-  private static final String SYNCHRONOUS =
+  static final String SYNCHRONOUS =
       """
       case when current_setting('synchronous_commit') = 'off'
         then set_config('synchronous_commit', 'on', true) else '' end\
       """;
+
+  /** Nothing is set for a session: behind a transaction pooler it would reach other clients. */
+  private static final String READ_COMMITTED = "set transaction isolation level read committed;";
+
+  /**
+   * Statements are planned once for a connection: planning them costs more than running them. The
+   * first time, the tables may be all but empty: a plan that reads them whole would be kept while
+   * they grow.
+   */
+  private static final String PLANS =
+      "set local plan_cache_mode = force_generic_plan; set local enable_seqscan = off;";
 
   private static final int EPOCH = 0;
   private static final int HEAD = 1;
@@ -43,16 +55,18 @@ final class PostgresTables implements LogTables {
     this.shard = shard;
     // Settings come with the first row, at no round trip: they count from the next statement on.
     this.begin =
-        """
-        with newest as (select number from %s where shard = ? for share)
-        select 0 as what, set_config('lock_timeout', '%s', true) || %s as name,
-          number, 0 as status, null as holder from newest
-        union all
-        select 1, tx, seq, status, null from %s where shard = ? and tx = any(?::text[])
-        union all
-        select 2, name, 0, 0, tx from %s where shard = ? and name = any(?::text[])
-        """
-            .formatted(names.epoch(), LOCK_TIMEOUT, SYNCHRONOUS, names.head(), names.lock());
+        READ_COMMITTED
+            + PLANS
+            + """
+            with newest as (select number from %s where shard = ? for share)
+            select 0 as what, set_config('lock_timeout', '%s', true) || %s as name,
+              number, 0 as status, null as holder from newest
+            union all
+            select 1, tx, seq, status, null from %s where shard = ? and tx = any(?::text[])
+            union all
+            select 2, name, 0, 0, tx from %s where shard = ? and name = any(?::text[])
+            """
+                .formatted(names.epoch(), LOCK_TIMEOUT, SYNCHRONOUS, names.head(), names.lock());
     this.write =
         """
         with written as (
@@ -80,36 +94,38 @@ final class PostgresTables implements LogTables {
             .formatted(names.log(), names.head(), names.lock());
   }
 
-  /**
-   * Statements are planned once for a connection: planning them costs more than running them. The
-   * first time, the tables may be all but empty: a plan that reads them whole would be kept while
-   * they grow.
-   */
   @Override
-  public void opened(Connection connection) throws SQLException {
-    setting(connection, "set plan_cache_mode = force_generic_plan; set enable_seqscan = off");
-  }
-
-  @Override
-  public void closing(Connection connection) throws SQLException {
-    setting(connection, "reset plan_cache_mode; reset enable_seqscan");
+  public boolean setsIsolation() {
+    return true;
   }
 
   @Override
   public void durably(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      statement.execute("select " + SYNCHRONOUS);
+      statement.execute(READ_COMMITTED + "select " + SYNCHRONOUS);
     }
   }
 
-  private static void setting(Connection connection, String sql) throws SQLException {
-    // By itself: a rollback of the batch must not take it back.
-    connection.setAutoCommit(true);
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    } finally {
-      connection.setAutoCommit(false);
+  @Override
+  public void requirePrimary(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row =
+            statement.executeQuery(
+                "select pg_is_in_recovery() or current_setting('transaction_read_only')::bool")) {
+      if (row.next() && row.getBoolean(1)) {
+        throw new SQLException(
+            "the server is read-only (expected: the primary)", SqlFailures.READ_ONLY);
+      }
     }
+  }
+
+  /** The rows behind the settings, which are sent in the same round trip. */
+  private static ResultSet rowsOf(PreparedStatement select) throws SQLException {
+    boolean hasRows = select.execute();
+    while (!hasRows && select.getUpdateCount() != -1) {
+      hasRows = select.getMoreResults();
+    }
+    return select.getResultSet();
   }
 
   @Override
@@ -124,7 +140,7 @@ final class PostgresTables implements LogTables {
       select.setArray(3, connection.createArrayOf("text", LogTables.ids(transactions)));
       select.setString(4, shard);
       select.setArray(5, connection.createArrayOf("text", LogTables.escaped(locks)));
-      try (ResultSet row = select.executeQuery()) {
+      try (ResultSet row = rowsOf(select)) {
         while (row.next()) {
           switch (row.getInt(1)) {
             case EPOCH -> epoch = row.getLong(3);

@@ -55,6 +55,9 @@ final class WriterSession implements AutoCloseable {
       close();
       throw unanswered;
     } catch (SQLException failure) {
+      if (borrowed != null) {
+        SqlFailures.evictIfReadOnly(borrowed.connection(), failure);
+      }
       if (borrowed != null && SqlFailures.of(failure) != SqlFailures.CONNECTION) {
         rollBack(borrowed.connection());
       } else {
@@ -123,7 +126,6 @@ final class WriterSession implements AutoCloseable {
     if (mine == null) {
       mine = database.borrow(Borrowed.Use.TRANSACTIONS);
       borrowed = mine;
-      tables.opened(mine.connection());
     }
     return mine.connection();
   }
@@ -144,13 +146,6 @@ final class WriterSession implements AutoCloseable {
       return;
     }
     borrowed = null;
-    try {
-      mine.connection().rollback();
-      tables.closing(mine.connection());
-    } catch (SQLException broken) {
-      // The data source detects a broken connection.
-    } finally {
-      mine.close();
-    }
+    mine.close();
   }
 }

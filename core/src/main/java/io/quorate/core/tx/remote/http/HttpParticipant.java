@@ -6,13 +6,18 @@ import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.remote.ForeignText;
 import io.quorate.core.tx.remote.PollAfter;
+import io.quorate.core.tx.remote.RepeatedCalls;
 import io.quorate.core.tx.remote.TxHeaders;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -25,9 +30,12 @@ import java.util.concurrent.TimeoutException;
  *   <li>2xx: {@link Verdict.Ok} with the body. A participant that is still at work answers 425, not
  *       202.
  *   <li>409: {@link Verdict.No} with the body as the reason, or {@link Verdict.Conflict} where the
- *       header {@code Tx-Conflict} is present.
- *   <li>425: {@link Verdict.Ongoing} with the seconds of {@code Retry-After}, as {@link PollAfter}
- *       reads them.
+ *       header {@code Tx-Conflict} is present. To a {@linkplain RepeatedCalls repeated call} and
+ *       without {@code Tx-Refused} it is {@link Verdict.Unknown#inProgress}, as the Idempotency-Key
+ *       draft says.
+ *   <li>Those of {@link HttpParticipantBuilder#refusedBy}: {@link Verdict.No}.
+ *   <li>425: {@link Verdict.Ongoing} with the time of {@code Retry-After}. With other statuses,
+ *       such as 503, that header delays the next attempt.
  *   <li>Everything else is {@link Verdict.Unknown}: other statuses, redirects (which are not
  *       followed), a broken connection, no full answer in time, a body cut short, a body that is
  *       too long, and a body over HTTP/1 without a stated length, which may have been cut short.
@@ -85,7 +93,7 @@ public final class HttpParticipant implements AutoCloseable {
     }
     // Not the client's own timeout: before JDK 26 that one ends with the headers.
     try {
-      return verdict(answer.get(nanos(timeout), TimeUnit.NANOSECONDS));
+      return verdict(ref, answer.get(nanos(timeout), TimeUnit.NANOSECONDS));
     } catch (TimeoutException e) {
       answer.cancel(true);
       return new Verdict.Unknown("no full answer within " + timeout);
@@ -107,10 +115,13 @@ public final class HttpParticipant implements AutoCloseable {
     config.headers().forEach((name, value) -> request.setHeader(name, value.get()));
     config.trace().of(ref).forEach(request::setHeader);
     TxHeaders.render(ref).forEach(request::setHeader);
+    if (config.hasBareKeys()) {
+      request.setHeader(TxHeaders.IDEMPOTENCY_KEY, ref.key());
+    }
     return request.build();
   }
 
-  private static Verdict verdict(HttpResponse<byte[]> answer) {
+  private Verdict verdict(BranchRef ref, HttpResponse<byte[]> answer) {
     int status = answer.statusCode();
     if (!isKnownToBeWhole(answer)) {
       return new Verdict.Unknown("HTTP " + status + " without a length: it may be cut short");
@@ -119,16 +130,36 @@ public final class HttpParticipant implements AutoCloseable {
       return new Verdict.Ok(answer.body());
     }
     String text = ForeignText.reason(answer.body());
-    return switch (status) {
-      case 409 -> {
-        String reason = text.isEmpty() ? "HTTP 409 without a reason" : text;
-        yield answer.headers().firstValue(TxHeaders.CONFLICT).isPresent()
-            ? new Verdict.Conflict(reason)
-            : new Verdict.No(reason);
-      }
-      case 425 -> new Verdict.Ongoing(pollAfter(answer));
-      default -> new Verdict.Unknown(ForeignText.reason("HTTP " + status + ": " + text));
-    };
+    String reason = text.isEmpty() ? "HTTP " + status + " without a reason" : text;
+    if (status == 409 && has(answer, TxHeaders.CONFLICT)) {
+      return new Verdict.Conflict(reason);
+    }
+    if (config.refusals().contains(status)
+        || (status == 409 && (has(answer, TxHeaders.REFUSED) || !RepeatedCalls.isRepeated(ref)))) {
+      return new Verdict.No(reason);
+    }
+    if (status == 425) {
+      return new Verdict.Ongoing(pollAfter(answer));
+    }
+    String cause = ForeignText.reason("HTTP " + status + ": " + text);
+    Verdict.Unknown unknown =
+        status == 409 ? Verdict.Unknown.inProgress(cause) : new Verdict.Unknown(cause);
+    return has(answer, "Retry-After") ? unknown.retryAfter(pollAfter(answer)) : unknown;
+  }
+
+  private static boolean has(HttpResponse<?> answer, String header) {
+    return answer.headers().firstValue(header).isPresent();
+  }
+
+  private static Optional<Instant> date(HttpResponse<?> answer, String header) {
+    try {
+      return answer
+          .headers()
+          .firstValue(header)
+          .map(text -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(text.strip(), Instant::from));
+    } catch (DateTimeException noDate) {
+      return Optional.empty();
+    }
   }
 
   /** HTTP/1 ends a body of no stated length where the connection ends, for whatever reason. */
@@ -141,6 +172,12 @@ public final class HttpParticipant implements AutoCloseable {
 
   private static Duration pollAfter(HttpResponse<?> answer) {
     String seconds = answer.headers().firstValue("Retry-After").orElse("").strip();
+    // A date counts from the server's own, so that the clocks need not agree.
+    Optional<Instant> until = date(answer, "Retry-After");
+    Optional<Instant> now = date(answer, "Date");
+    if (until.isPresent() && now.isPresent()) {
+      seconds = Long.toString(Math.max(1, Duration.between(now.get(), until.get()).toSeconds()));
+    }
     return PollAfter.parse(seconds, Duration.ofSeconds(1));
   }
 

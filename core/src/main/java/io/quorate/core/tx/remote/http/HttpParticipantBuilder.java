@@ -10,8 +10,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,8 @@ public final class HttpParticipantBuilder {
   private String contentType = "application/octet-stream";
   private TraceHeaders trace = TraceHeaders.current();
   private @Nullable HttpClient client;
+  private Set<Integer> refusals = Set.of();
+  private boolean hasBareKeys;
 
   HttpParticipantBuilder(URI base) {
     String scheme = String.valueOf(base.getScheme());
@@ -111,6 +115,31 @@ public final class HttpParticipantBuilder {
     return this;
   }
 
+  /**
+   * Statuses by which this service says: refused, and nothing has happened under this key. With 409
+   * among them, that is a refusal also when the call is a repetition.
+   *
+   * @param statuses 400 to 499, without 408, 425 and 429, which ask for another attempt
+   */
+  public HttpParticipantBuilder refusedBy(int... statuses) {
+    for (int status : statuses) {
+      if (status / 100 != 4 || status == 408 || status == 425 || status == 429) {
+        throw new IllegalArgumentException(
+            "status: " + status + " (expected: 400..499 except 408, 425 and 429)");
+      }
+    }
+    refusals = Set.copyOf(Arrays.stream(statuses).boxed().toList());
+    return this;
+  }
+
+  /**
+   * Sends {@code Idempotency-Key} without quotes, for a service that has stored keys in that form.
+   */
+  public HttpParticipantBuilder bareKeys() {
+    hasBareKeys = true;
+    return this;
+  }
+
   /** Where trace headers come from. Default: {@link TraceHeaders#current()}. */
   public HttpParticipantBuilder trace(TraceHeaders trace) {
     this.trace = requireNonNull(trace, "trace");
@@ -135,7 +164,8 @@ public final class HttpParticipantBuilder {
   /** The participant. Opens no connection yet. */
   public HttpParticipant build() {
     var config =
-        new HttpParticipantConfig(targets, timeout, responseBytesMax, contentType, headers, trace);
+        new HttpParticipantConfig(
+            targets, timeout, responseBytesMax, contentType, headers, trace, refusals, hasBareKeys);
     return client != null
         ? new HttpParticipant(config, client, false)
         : new HttpParticipant(config, ownClient(), true);

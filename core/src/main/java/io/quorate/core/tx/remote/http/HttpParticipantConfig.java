@@ -5,6 +5,7 @@ import io.quorate.core.tx.remote.TraceHeaders;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** What {@link HttpParticipantBuilder} has checked. */
@@ -14,7 +15,9 @@ record HttpParticipantConfig(
     int responseBytesMax,
     String contentType,
     Map<String, Supplier<String>> headers,
-    TraceHeaders trace) {
+    TraceHeaders trace,
+    Set<Integer> refusals,
+    boolean hasBareKeys) {
   HttpParticipantConfig {
     targets = Map.copyOf(targets);
     headers = Map.copyOf(headers);

@@ -1,5 +1,7 @@
 package io.quorate.core.tx.remote.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.quorate.core.tx.TxId;
@@ -15,6 +17,8 @@ import io.quorate.core.tx.runtime.CoordinatorStoppedException;
 import io.quorate.core.tx.runtime.Operator;
 import io.quorate.core.tx.runtime.SetAsideTransaction;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -96,13 +100,19 @@ record OperatorHandler(Operator operator) implements HttpHandler {
         allow(exchange, "POST");
         yield resolve(tx(id), body(exchange, OperatorJson.TO_RESOLVE));
       }
+      case "retry-all" -> {
+        allow(exchange, "POST");
+        yield retryAll(exchange, id, body(exchange, OperatorJson.TO_CANCEL));
+      }
       case "cancel" -> {
         allow(exchange, "POST");
         yield cancel(tx(id), body(exchange, OperatorJson.TO_CANCEL));
       }
       default ->
           throw new Refused(
-              404, "no such path (expected: transactions, set-aside, resolve/ID or cancel/ID)");
+              404,
+              "no such path (expected: transactions, set-aside, retry-all, resolve/ID or"
+                  + " cancel/ID)");
     };
   }
 
@@ -203,7 +213,39 @@ record OperatorHandler(Operator operator) implements HttpHandler {
         resolution.action(),
         ForeignText.reason(resolution.by()),
         ForeignText.reason(resolution.why()));
-    return decided(tx, () -> operator.resolve(tx, resolution));
+    if (asked.result().isEmpty()) {
+      return decided(tx, () -> operator.resolve(tx, resolution));
+    }
+    if (asked.action() != Resolution.Action.TAKE_AS_DONE) {
+      throw new Refused(400, "result: given with " + asked.action() + " (expected: TAKE_AS_DONE)");
+    }
+    byte[] result = asked.result().get().getBytes(UTF_8);
+    return decided(
+        tx, () -> operator.takeAsDone(tx, asked.branch(), result, asked.by(), asked.why()));
+  }
+
+  private byte[] retryAll(HttpExchange exchange, String id, OperatorJson.ToCancel asked)
+      throws Refused {
+    if (!id.isEmpty()) {
+      throw new Refused(404, "no such path (expected: retry-all without an id)");
+    }
+    RequestQuery query = query(exchange, Set.of("definition", "branch", "cause", "since"));
+    try {
+      var filter =
+          new OperatorJson.ToRetry(
+              query.value("definition"),
+              query.value("branch"),
+              query.value("cause"),
+              query.value("since").map(Instant::parse));
+      int retried =
+          operator.resolveAll(filter::accepts, Resolution.Action.RETRY, asked.by(), asked.why());
+      return OperatorJson.RETRIED.encode(new OperatorJson.Retried(retried));
+    } catch (DateTimeParseException malformed) {
+      throw new Refused(
+          400, "since: " + malformed.getParsedString() + " (expected: an ISO 8601 instant)");
+    } catch (IllegalArgumentException malformed) {
+      throw new Refused(400, String.valueOf(malformed.getMessage()));
+    }
   }
 
   private byte[] cancel(TxId tx, OperatorJson.ToCancel asked) throws Refused {

@@ -7,11 +7,13 @@ import io.quorate.core.tx.machine.Decision;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.Standing;
 import io.quorate.core.tx.remote.ForeignText;
+import io.quorate.core.tx.runtime.ParkedBranch;
 import io.quorate.core.tx.runtime.SetAsideTransaction;
 import io.quorate.core.tx.runtime.TransactionView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +32,32 @@ final class OperatorJson {
   static final Codec<ToResolve> TO_RESOLVE = Codec.json(ToResolve.class);
   static final Codec<ToCancel> TO_CANCEL = Codec.json(ToCancel.class);
 
+  static final Codec<Retried> RETRIED = Codec.json(Retried.class);
+
   private OperatorJson() {}
 
   /** What to decide about a branch. */
-  record ToResolve(String branch, Resolution.Action action, String by, String why) {}
+  record ToResolve(
+      String branch, Resolution.Action action, String by, String why, Optional<String> result) {}
 
-  /** Why to undo a transaction. */
+  /** Which parked branches to retry: those that meet all conditions given. */
+  record ToRetry(
+      Optional<String> definition,
+      Optional<String> branch,
+      Optional<String> cause,
+      Optional<Instant> since) {
+    boolean accepts(ParkedBranch parked) {
+      return definition.map(parked.protocol().name()::equals).orElse(true)
+          && branch.map(parked.branch()::equals).orElse(true)
+          && cause.map(parked.cause()::contains).orElse(true)
+          && !since.map(parked.since()::isBefore).orElse(false);
+    }
+  }
+
+  /** How many branches are retried. */
+  record Retried(int retried) {}
+
+  /** Who undoes or retries, and why. */
   record ToCancel(String by, String why) {}
 
   /**

@@ -73,7 +73,10 @@ record ParticipantHandler(BranchHandler handler, int bodyBytesMax) implements Ht
   private static void send(HttpExchange exchange, Verdict verdict) throws IOException {
     switch (verdict) {
       case Verdict.Ok ok -> bytes(exchange, 200, "application/octet-stream", ok.result());
-      case Verdict.No no -> text(exchange, 409, no.reason());
+      case Verdict.No no -> {
+        exchange.getResponseHeaders().set(TxHeaders.REFUSED, "true");
+        text(exchange, 409, no.reason());
+      }
       case Verdict.Conflict conflict -> {
         exchange.getResponseHeaders().set(TxHeaders.CONFLICT, "true");
         text(exchange, 409, conflict.fact());

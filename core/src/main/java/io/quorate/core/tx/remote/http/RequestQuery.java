@@ -2,6 +2,7 @@ package io.quorate.core.tx.remote.http;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -40,5 +41,9 @@ record RequestQuery(Map<String, String> values) {
 
   String value(String name, String otherwise) {
     return values.getOrDefault(name, otherwise);
+  }
+
+  Optional<String> value(String name) {
+    return Optional.ofNullable(values.get(name));
   }
 }

@@ -89,6 +89,8 @@ public final class TxHttp {
    *     latest 1000 {@code records} without their payloads, and the operators' {@code decisions}</td></tr>
    * <tr><td>{@code POST resolve/ID} with {@code branch}, {@code action} ({@link
    *     io.quorate.core.tx.machine.Resolution.Action}), {@code by} and {@code why}</td><td>resolves a branch that waits for an operator; the decision is final and logged; answers the transaction's new state</td></tr>
+   * <tr><td>{@code POST retry-all?definition=NAME&branch=NAME&cause=TEXT&since=INSTANT} with {@code by}
+   *     and {@code why}</td><td>retries the parked branches that meet all conditions given</td></tr>
    * <tr><td>{@code POST cancel/ID} with {@code by} and {@code why}</td><td>asks for it to be undone;
    *     likewise</td></tr>
    * </table>

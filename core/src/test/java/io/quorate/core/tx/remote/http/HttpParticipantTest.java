@@ -56,7 +56,7 @@ class HttpParticipantTest {
           .contains("\r\nTx-Epoch: 7\r\n")
           .contains("\r\nTx-Epoch-Owner: node-1\r\n")
           .contains("\r\nTx-Started: 2026-01-31T12:00:00.000000001Z\r\n")
-          .contains("\r\nIdempotency-Key: " + Refs.ref(Phase.TRY).key() + "\r\n")
+          .contains("\r\nIdempotency-Key: \"order/1%?#stock/TRY\"\r\n")
           .contains("\r\nContent-Type: application/json\r\n")
           .contains("\r\nAuthorization: Bearer t\r\n")
           .contains("\r\ntraceparent: 00-3\r\n")
@@ -108,12 +108,21 @@ class HttpParticipantTest {
 
   @Test
   void a_refusal_is_no_with_its_reason_on_one_bounded_line() throws Exception {
-    assertThat(told("HTTP/1.1 409 Conflict\r\nContent-Length: 12\r\n\r\nout\r\nof stk\n"))
+    assertThat(
+            told(
+                "HTTP/1.1 409 Conflict\r\n"
+                    + "Tx-Refused: true\r\n"
+                    + "Content-Length: 12\r\n\r\n"
+                    + "out\r\n"
+                    + "of stk\n"))
         .isEqualTo(new Verdict.No("out  of stk"));
-    assertThat(told("HTTP/1.1 409 Conflict\r\nContent-Length: 900\r\n\r\n" + "x".repeat(900)))
+    assertThat(
+            told(
+                "HTTP/1.1 409 Conflict\r\nTx-Refused: true\r\nContent-Length: 900\r\n\r\n"
+                    + "x".repeat(900)))
         .asInstanceOf(type(Verdict.No.class))
         .satisfies(no -> assertThat(no.reason()).hasSize(500).endsWith("x…"));
-    assertThat(told("HTTP/1.1 409 Conflict\r\nContent-Length: 0\r\n\r\n"))
+    assertThat(told("HTTP/1.1 409 Conflict\r\nTx-Refused: true\r\nContent-Length: 0\r\n\r\n"))
         .isEqualTo(new Verdict.No("HTTP 409 without a reason"));
   }
 

@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
  * Branches that are prepared one after the other on this thread, before anything is logged: if one
  * refuses, there is nothing to write, and if all agree, the first record is the decision.
  */
-final class Held {
-  private final List<Part> parts;
+final class PreparedBranches {
+  private final List<EnlistedBranch> parts;
   private final List<BranchPlan> plans;
   private final List<byte[]> answers;
 
-  Held(int atMost) {
+  PreparedBranches(int atMost) {
     parts = new ArrayList<>(atMost);
     plans = new ArrayList<>(atMost);
     answers = new ArrayList<>(atMost);
   }
 
   /** Prepares one more; returns why that failed, or {@code null}. */
-  @Nullable String prepare(Part part) {
+  @Nullable String prepare(EnlistedBranch part) {
     Verdict verdict = part.perform(Phase.TRY, 1);
     return switch (verdict) {
       case Verdict.Ok(byte[] answer) -> {
@@ -47,8 +47,8 @@ final class Held {
     return parts.isEmpty();
   }
 
-  Part[] parts() {
-    return parts.toArray(Part[]::new);
+  EnlistedBranch[] parts() {
+    return parts.toArray(EnlistedBranch[]::new);
   }
 
   /** The input for a transaction that is decided when it begins. */

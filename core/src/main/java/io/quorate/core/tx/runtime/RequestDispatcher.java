@@ -1,6 +1,9 @@
 package io.quorate.core.tx.runtime;
 
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.FencedException;
+import io.quorate.core.tx.log.IndeterminateException;
+import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.Standing;
 import java.time.Instant;
@@ -12,10 +15,10 @@ import java.util.function.Function;
  * Passes requests to transactions and returns the state after each. A request is answered by the
  * job that processes it, or by the code that finds that the transaction has left memory.
  */
-final class Askers {
+final class RequestDispatcher {
   private final TransactionRuntime runtime;
 
-  Askers(TransactionRuntime runtime) {
+  RequestDispatcher(TransactionRuntime runtime) {
     this.runtime = runtime;
   }
 
@@ -38,7 +41,8 @@ final class Askers {
     LiveTransaction<?> target = runtime.live(tx);
     if (target != null) {
       feed(target, input, told);
-    } else if (!runtime.load(tx, () -> {}, loaded -> feed(loaded, input, told))) {
+    } else if (!TransactionLoader.load(
+        runtime, tx, () -> {}, loaded -> feed(loaded, input, told))) {
       told.completeExceptionally(cannotTakeUp(tx));
     }
   }
@@ -78,5 +82,16 @@ final class Askers {
     return why == null
         ? new IllegalArgumentException("transaction " + tx + " is not known to this log")
         : new IllegalStateException("transaction " + tx + " cannot be loaded: " + why);
+  }
+
+  /** The exception for a caller when it is not known whether its input was taken. */
+  static RuntimeException notTaken(TxId tx, Throwable failed) {
+    return switch (failed) {
+      case LogUnavailableException away -> away;
+      case IndeterminateException unknown -> unknown;
+      case FencedException fenced ->
+          new CoordinatorStoppedException("another coordinator has taken over: " + fenced, fenced);
+      default -> new IllegalStateException("transaction %s: %s".formatted(tx, failed), failed);
+    };
   }
 }

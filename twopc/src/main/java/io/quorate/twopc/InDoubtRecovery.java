@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * other process could decide it. A former coordinator that does not know yet that it has been
  * replaced may prepare a branch at any time; it can never commit it, and the next sweep finds it.
  */
-final class Sweep {
+final class InDoubtRecovery {
   private static final Logger LOGGER = LoggerFactory.getLogger(TwoPhaseCoordinator.class);
 
   private final TransactionRuntime runtime;
@@ -37,7 +37,7 @@ final class Sweep {
   private final Ticker ticker;
   private final Set<String> silent = ConcurrentHashMap.newKeySet();
 
-  Sweep(TransactionRuntime runtime, Branches branches, TxNames names, Ticker ticker) {
+  InDoubtRecovery(TransactionRuntime runtime, Branches branches, TxNames names, Ticker ticker) {
     this.runtime = runtime;
     this.branches = branches;
     this.names = names;
@@ -51,7 +51,7 @@ final class Sweep {
       if (tx.deadlineNanos() - now < 0 && tx.turn(Stage.ACTIVE, Stage.EXPIRED)) {
         LOGGER.warn("transaction out of time tx={}", tx.id());
         branches.live().remove(tx.id());
-        for (Part part : tx.parts()) {
+        for (EnlistedBranch part : tx.parts()) {
           // A driver may wait for the statement that is running.
           Thread.startVirtualThread(part.branch()::abandon);
         }
@@ -79,9 +79,10 @@ final class Sweep {
 
   /** The log lost its first record, and with it the transaction: no decision was ever taken. */
   private void forgotten(TwoPhaseTransaction tx) {
-    for (Part part : tx.parts()) {
+    for (EnlistedBranch part : tx.parts()) {
       Verdict unused = part.perform(Phase.CANCEL, 1);
     }
+    tx.releaseReaders(false);
     branches.live().remove(tx.id());
   }
 
@@ -89,7 +90,7 @@ final class Sweep {
   void sweep() {
     for (Participant participant : branches.participants()) {
       try {
-        for (Store.Prepared found : participant.store().prepared()) {
+        for (ResourceManager.Prepared found : participant.store().prepared()) {
           settle(participant, found);
         }
         if (silent.remove(participant.name())) {
@@ -104,10 +105,12 @@ final class Sweep {
     }
   }
 
-  private void settle(Participant participant, Store.Prepared found) {
+  private void settle(Participant participant, ResourceManager.Prepared found) {
     BranchId id = found.id();
     InDoubt.Fate fate = fate(id);
-    if (id == null || (fate != InDoubt.Fate.COMMITS && fate != InDoubt.Fate.ROLLS_BACK)) {
+    if (id == null
+        || !runtime.isRunning()
+        || (fate != InDoubt.Fate.COMMITS && fate != InDoubt.Fate.ROLLS_BACK)) {
       return;
     }
     boolean commit = fate == InDoubt.Fate.COMMITS;
@@ -145,7 +148,7 @@ final class Sweep {
     Map<String, String> without = new HashMap<>();
     for (Participant participant : branches.participants()) {
       try {
-        for (Store.Prepared each : participant.store().prepared()) {
+        for (ResourceManager.Prepared each : participant.store().prepared()) {
           BranchId id = each.id();
           InDoubt.Fate fate = fate(id);
           TxId tx = id == null || fate == InDoubt.Fate.FOREIGN ? null : id.tx();

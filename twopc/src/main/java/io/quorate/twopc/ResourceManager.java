@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A kind of participant. Safe for use by many threads. */
-interface Store {
+interface ResourceManager {
 
   /** A prepared transaction that a database holds; it may belong to another program. */
   record Prepared(String globalId, @Nullable BranchId id, @Nullable Instant since) {}

@@ -1,5 +1,7 @@
 package io.quorate.twopc;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Epoch;
@@ -10,11 +12,16 @@ import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.SequenceConflictException;
+import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * whose COMMIT makes both durable or neither. The log refuses it under an epoch that is not the
  * newest, and gives no newer one before it has ended.
  */
-final class LastCommit {
+final class LastResourceCommit {
   private static final Retry ASK_AGAIN =
       Retry.exponential(Duration.ofMillis(20), Duration.ofSeconds(1));
 
@@ -33,19 +40,59 @@ final class LastCommit {
   private final Epoch epoch;
   private final Ticker ticker = Ticker.system();
 
-  LastCommit(TransactionProtocol<?> protocol, JoinableLog log, Epoch epoch) {
+  /** The participants that take their connections from the same pool as the log. */
+  private final Set<String> inSamePool = new HashSet<>();
+
+  private LastResourceCommit(TransactionProtocol<?> protocol, JoinableLog log, Epoch epoch) {
     this.protocol = protocol;
     this.log = log;
     this.epoch = epoch;
   }
 
-  Outcome<TxId> commit(
-      Ending ending, TwoPhaseTransaction tx, Part[] writers, Part mine, Duration patience) {
-    Held held = new Held(writers.length);
-    for (Part part : writers) {
+  /** Returns {@code null} where no participant is known to be the log's database. */
+  static @Nullable LastResourceCommit of(
+      TransactionProtocol<?> protocol,
+      TransactionLog log,
+      Epoch epoch,
+      Collection<Participant> participants) {
+    if (!(log instanceof JoinableLog joinable)) {
+      return null;
+    }
+    LastResourceCommit last = new LastResourceCommit(protocol, joinable, epoch);
+    for (Participant each : participants) {
+      if (each.store() instanceof PostgresStore store && joinable.borrowsFrom(store.source())) {
+        last.inSamePool.add(each.name());
+      }
+    }
+    return last.sharesPool() || participants.stream().anyMatch(Participant::isLast) ? last : null;
+  }
+
+  boolean sharesPool() {
+    return !inSamePool.isEmpty();
+  }
+
+  /**
+   * Whether a branch from the log's pool can carry the decision, which then needs no second
+   * connection from that pool.
+   */
+  boolean canCarry(EnlistedBranch part, EnlistedBranch firstToCommit) {
+    return part.branch() instanceof PostgresBranch branch
+        && inSamePool.contains(branch.participant())
+        && part.commitOrder() == firstToCommit.commitOrder()
+        && !branch.pinned().session().mayResolveOtherwise();
+  }
+
+  CompletableFuture<Outcome<TxId>> commit(
+      TransactionCompletion ending,
+      TwoPhaseTransaction tx,
+      EnlistedBranch[] writers,
+      EnlistedBranch mine,
+      Duration patience) {
+    PreparedBranches held = new PreparedBranches(writers.length);
+    for (EnlistedBranch part : writers) {
       String refusal = part.equals(mine) ? null : held.prepare(part);
       if (refusal != null) {
-        return ending.undo(tx, refusal);
+        return completedFuture(ending.undo(tx, refusal));
       }
     }
     if (held.isEmpty()) {
@@ -60,17 +107,18 @@ final class LastCommit {
         | SequenceConflictException
         | SQLException
         | RuntimeException refused) {
-      return ending.undo(tx, String.valueOf(refused.getMessage()));
+      return completedFuture(ending.undo(tx, String.valueOf(refused.getMessage())));
     }
     Verdict said = mine.commitDirectly();
     if (said instanceof Verdict.Unknown) {
       mine.isInDoubt();
       said = askAgain(tx.id(), branch, patience);
     }
-    Outcome<TxId> outcome = settle(ending, tx, held, at, said);
+    CompletableFuture<Outcome<TxId>> outcome = settle(ending, tx, held, at, said);
     if (outcome == null) {
       tx.leaveInDoubt(() -> settle(ending, tx, held, at, fate(tx.id(), branch)) != null);
-      return new Outcome.Pending<>(tx.id(), Outcome.Direction.UNDECIDED, List.of(mine.name()));
+      return completedFuture(
+          new Outcome.Pending<>(tx.id(), Outcome.Direction.UNDECIDED, List.of(mine.name())));
     }
     return outcome;
   }
@@ -111,14 +159,18 @@ final class LastCommit {
   }
 
   /** Continues with the result of the COMMIT; {@code null} as long as that is not known. */
-  private static @Nullable Outcome<TxId> settle(
-      Ending ending, TwoPhaseTransaction tx, Held held, Instant at, Verdict fate) {
+  private static @Nullable CompletableFuture<Outcome<TxId>> settle(
+      TransactionCompletion ending,
+      TwoPhaseTransaction tx,
+      PreparedBranches held,
+      Instant at,
+      Verdict fate) {
     return switch (fate) {
       case Verdict.Ok committed -> {
         tx.keep(held.parts());
         yield ending.carryOut(tx, held.opening(), at);
       }
-      case Verdict.No(String reason) -> ending.undo(tx, reason);
+      case Verdict.No(String reason) -> completedFuture(ending.undo(tx, reason));
       case Verdict.Conflict conflict -> null;
       case Verdict.Unknown unknown -> null;
       case Verdict.Ongoing ongoing -> null;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * each retried at growing intervals. An entry is kept until its transaction has ended, also after
  * it was loaded: if it fails again at once, the intervals continue to grow.
  */
-final class SetAside {
+final class Quarantine {
 
   /** How far apart the attempts at one transaction are. */
   static final Retry RETRY = Retry.exponential(Duration.ofSeconds(1), Duration.ofMinutes(5));
@@ -47,7 +47,7 @@ final class SetAside {
   /** How many {@link #entries} there are: nearly always none, and then no caller needs the lock. */
   private volatile int size;
 
-  SetAside(Later later, Consumer<TxId> comeBack) {
+  Quarantine(Later later, Consumer<TxId> comeBack) {
     this.later = later;
     this.comeBack = comeBack;
   }

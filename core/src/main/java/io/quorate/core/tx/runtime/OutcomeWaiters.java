@@ -2,28 +2,43 @@ package io.quorate.core.tx.runtime;
 
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /**
  * The callers that wait for the outcomes of transactions. Their futures are completed on a separate
  * thread, so that code chained to them may wait for the same transaction without blocking it.
  */
-final class Callers {
-  private final Map<TxId, List<CompletableFuture<Outcome<byte[]>>>> waiting =
+final class OutcomeWaiters {
+  private final Map<TxId, Set<CompletableFuture<Outcome<byte[]>>>> waiting =
       new ConcurrentHashMap<>();
 
+  /** Adds a caller until it is answered or cancels its future. */
   void add(TxId tx, CompletableFuture<Outcome<byte[]>> caller) {
-    waiting.merge(
-        tx, List.of(caller), (old, added) -> Stream.concat(old.stream(), added.stream()).toList());
+    waiting.compute(
+        tx,
+        (id, known) -> {
+          Set<CompletableFuture<Outcome<byte[]>>> all =
+              known == null ? HashSet.newHashSet(1) : known;
+          all.add(caller);
+          return all;
+        });
+    var unused =
+        caller.whenComplete(
+            (outcome, givenUp) -> {
+              if (givenUp != null) {
+                remove(tx, caller);
+              }
+            });
   }
 
   /** Completes all callers that wait for this transaction now. */
   void tell(TxId tx, Outcome<byte[]> outcome) {
-    List<CompletableFuture<Outcome<byte[]>>> callers = waiting.remove(tx);
+    Set<CompletableFuture<Outcome<byte[]>>> callers = waiting.remove(tx);
     if (callers != null) {
       callers.forEach(
           caller -> caller.completeAsync(() -> outcome, task -> Thread.startVirtualThread(task)));
@@ -42,13 +57,16 @@ final class Callers {
   }
 
   /** Removes a caller that waits no longer. */
-  @SuppressWarnings("ReferenceEquality") // Futures have no other.
+  @SuppressWarnings({
+    "UndefinedEquals",
+    "CollectionUndefinedEquality"
+  }) // A future equals itself alone.
   void remove(TxId tx, CompletableFuture<Outcome<byte[]>> caller) {
     waiting.computeIfPresent(
         tx,
         (id, callers) -> {
-          var left = callers.stream().filter(other -> other != caller).toList();
-          return left.isEmpty() ? null : left;
+          callers.remove(caller);
+          return callers.isEmpty() ? null : callers;
         });
   }
 

@@ -7,7 +7,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Counts what is under way, and lets a thread wait until the count is zero. */
-final class UnderWay {
+final class InFlightCounter {
   private static final Ticker TICKER = Ticker.system();
 
   private final AtomicInteger count = new AtomicInteger();

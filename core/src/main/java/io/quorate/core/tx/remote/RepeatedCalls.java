@@ -1,0 +1,32 @@
+package io.quorate.core.tx.remote;
+
+import io.quorate.core.tx.BranchRef;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tells whether a participant may have got a call before. {@link BranchRef#attempt} alone does not:
+ * it begins at 1 again after a crash and after an operator's retry. Thread-safe.
+ */
+public final class RepeatedCalls {
+  /** The application's code between a coordinator and a client passes on only the reference. */
+  private static final Map<BranchRef, Integer> RUNNING = new ConcurrentHashMap<>();
+
+  private RepeatedCalls() {}
+
+  /** For a coordinator: runs the code of a call that is a repetition. */
+  public static <T> T run(BranchRef ref, Callable<T> call) throws Exception {
+    RUNNING.merge(ref, 1, Integer::sum);
+    try {
+      return call.call();
+    } finally {
+      RUNNING.computeIfPresent(ref, (same, count) -> count == 1 ? null : count - 1);
+    }
+  }
+
+  /** For a client, while the call runs. */
+  public static boolean isRepeated(BranchRef ref) {
+    return ref.attempt() > 1 || RUNNING.containsKey(ref);
+  }
+}

@@ -1,0 +1,195 @@
+package io.quorate.core.tx.runtime;
+
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.log.EpochHeldException;
+import io.quorate.core.tx.log.FencedException;
+import io.quorate.core.tx.log.TransactionLog;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * An epoch, and the runtimes of this JVM that write under it: one for each family of protocols. The
+ * last one that leaves releases the log. Thread-safe.
+ */
+final class SharedEpoch {
+  /**
+   * Coordinators are opened without knowing of each other, so only the JVM can bring them together.
+   */
+  private static final Set<SharedEpoch> OPEN = ConcurrentHashMap.newKeySet();
+
+  /** Guards {@link #OPEN} and the users of each; never held while a log is called. */
+  private static final ReentrantLock USERS = new ReentrantLock();
+
+  private final TransactionLog storage;
+  private final String owner;
+  private final ReentrantLock joining = new ReentrantLock();
+  private final List<TransactionRuntime> members = new CopyOnWriteArrayList<>();
+
+  /** The families that have written under the epoch. */
+  private final Set<String> families = new HashSet<>();
+
+  private volatile Epoch epoch = Epoch.NONE;
+  private volatile Duration lease = Duration.ZERO;
+  private volatile boolean isOver;
+
+  /** Members, and callers that are about to become one. */
+  private int users;
+
+  private SharedEpoch(TransactionLog storage, String owner) {
+    this.storage = storage;
+    this.owner = owner;
+  }
+
+  /**
+   * Adds a runtime to the coordinators that are open on a log, or tries once to acquire the log.
+   *
+   * @param wanted the families of its protocols
+   * @throws IllegalStateException when a coordinator of this JVM would be stopped by accident
+   */
+  static TransactionRuntime join(
+      TransactionLog log,
+      Set<String> wanted,
+      RuntimeConfig config,
+      Function<SharedEpoch, TransactionRuntime> make)
+      throws EpochHeldException {
+    while (true) {
+      SharedEpoch shared = use(log.unwrapped(), config);
+      TransactionRuntime runtime = null;
+      shared.joining.lock();
+      try {
+        if (shared.admits(log, wanted, config)) {
+          runtime = make.apply(shared);
+          shared.families.addAll(wanted);
+          shared.members.add(runtime);
+          return runtime;
+        }
+        shared.isOver = true;
+      } finally {
+        shared.joining.unlock();
+        if (runtime == null) {
+          shared.unuse(log);
+        }
+      }
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A log is a resource, not a value.
+  private static SharedEpoch use(TransactionLog storage, RuntimeConfig config) {
+    USERS.lock();
+    try {
+      SharedEpoch shared =
+          OPEN.stream()
+              .filter(each -> each.storage == storage && !each.isOver)
+              .findAny()
+              .orElseGet(() -> new SharedEpoch(storage, ownerFor(config)));
+      OPEN.add(shared);
+      shared.users++;
+      return shared;
+    } finally {
+      USERS.unlock();
+    }
+  }
+
+  /** Two log objects may lead to one database: under one name each would take it from the other. */
+  private static String ownerFor(RuntimeConfig config) {
+    Set<String> taken = OPEN.stream().map(each -> each.owner).collect(Collectors.toSet());
+    String name = config.owner();
+    for (int number = 2; isDefault(config) && taken.contains(name); number++) {
+      name = config.owner() + "/" + number;
+      name = name.substring(Math.max(0, name.length() - Epoch.OWNER_LENGTH_MAX));
+    }
+    return name;
+  }
+
+  private static boolean isDefault(RuntimeConfig config) {
+    return config.owner().equals(RuntimeConfig.defaults().owner());
+  }
+
+  /** Whether the holder is an open coordinator of this JVM that was not meant to be waited for. */
+  static boolean isHeldHere(EpochHeldException held, RuntimeConfig config) {
+    return isDefault(config)
+        && held.holder().startsWith(config.owner())
+        && OPEN.stream().anyMatch(each -> each.epoch.owner().equals(held.holder()));
+  }
+
+  /** False where a new epoch is needed. */
+  private boolean admits(TransactionLog log, Set<String> wanted, RuntimeConfig config)
+      throws EpochHeldException {
+    if (isOver) {
+      return false;
+    }
+    if (epoch.equals(Epoch.NONE)) {
+      epoch = log.acquire(owner, config.lease());
+      lease = config.lease();
+      return true;
+    }
+    try {
+      log.renew(epoch);
+    } catch (FencedException replaced) {
+      return false;
+    }
+    if (wanted.stream().allMatch(family -> of(family).isEmpty())) {
+      return members.stream().anyMatch(member -> !member.isStopped());
+    }
+    if (isDefault(config)) {
+      throw new IllegalStateException(
+          "log: has an open coordinator for %s (expected: one of each kind; register all definitions with it, close it first, or use another log)"
+              .formatted(wanted));
+    }
+    return false; // A named owner takes over on purpose.
+  }
+
+  Epoch epoch() {
+    return epoch;
+  }
+
+  /** The length of the lease, which the first member has chosen. */
+  Duration lease() {
+    return lease;
+  }
+
+  /** Whether an earlier runtime has written for one of these families; for one that is joining. */
+  boolean hasServed(Set<String> wanted) {
+    return !Collections.disjoint(families, wanted);
+  }
+
+  List<TransactionRuntime> members() {
+    return members;
+  }
+
+  /** The runtime of a family, unless it has stopped. */
+  Optional<TransactionRuntime> of(String family) {
+    return members.stream()
+        .filter(member -> member.protocols().families().contains(family) && !member.isStopped())
+        .findAny();
+  }
+
+  /** Idempotent. */
+  void leave(TransactionRuntime runtime) {
+    if (members.remove(runtime)) {
+      unuse(runtime.log());
+    }
+  }
+
+  private void unuse(TransactionLog log) {
+    boolean isLast;
+    USERS.lock();
+    try {
+      isLast = --users == 0 && OPEN.remove(this);
+    } finally {
+      USERS.unlock();
+    }
+    if (isLast && !epoch.equals(Epoch.NONE)) {
+      LeaseKeeper.release(log, epoch);
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package io.quorate.core.tx.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.core.tx.log.EpochHeldException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens a coordinator as soon as its log is free, and again after it has lost the log. An instance
+ * that starts this way is ready while another one still holds the log, so a rolling deployment can
+ * stop that one. Thread-safe.
+ *
+ * <pre>{@code
+ * var standby = Standby.of(() -> TccCoordinator.open(log, seats), TccCoordinator::isRunning);
+ * }</pre>
+ *
+ * @param <C> the coordinator
+ */
+public final class Standby<C extends AutoCloseable> implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(Standby.class);
+  private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+
+  private final Callable<C> opener;
+  private final Predicate<C> isRunning;
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("quorate-standby").unstarted(this::run);
+  private final AtomicReference<@Nullable C> open = new AtomicReference<>();
+  private volatile String why = "it has not asked for the log yet";
+  private volatile boolean closed;
+
+  private Standby(Callable<C> opener, Predicate<C> isRunning) {
+    this.opener = requireNonNull(opener, "opener");
+    this.isRunning = requireNonNull(isRunning, "isRunning");
+  }
+
+  /**
+   * Returns at once.
+   *
+   * @param opener called on a thread of its own until it succeeds; interrupted by {@link #close}
+   * @param isRunning false for a coordinator that has stopped, which is then closed
+   */
+  public static <C extends AutoCloseable> Standby<C> of(
+      Callable<C> opener, Predicate<C> isRunning) {
+    Standby<C> standby = new Standby<>(opener, isRunning);
+    standby.thread.start();
+    return standby;
+  }
+
+  /** The coordinator, while this instance holds the log. */
+  public Optional<C> active() {
+    return Optional.ofNullable(open.get()).filter(isRunning);
+  }
+
+  /**
+   * The coordinator.
+   *
+   * @throws CoordinatorStoppedException while this instance does not hold the log; says who does
+   */
+  public C get() {
+    return active()
+        .orElseThrow(
+            () ->
+                new CoordinatorStoppedException(
+                    closed ? "the coordinator was closed" : "this instance is a standby: " + why,
+                    null));
+  }
+
+  private void run() {
+    while (!closed) {
+      if (active().isEmpty()) {
+        closeCoordinator();
+        tryToOpen();
+      }
+      LockSupport.parkNanos(LOOK_EVERY.toNanos());
+    }
+    closeCoordinator();
+  }
+
+  private void tryToOpen() {
+    try {
+      open.set(opener.call());
+      why = "it has lost the log";
+    } catch (EpochHeldException held) {
+      why = "the log is held by " + held.holder();
+    } catch (Exception failed) {
+      if (!closed && !failed.toString().equals(why)) {
+        LOGGER.warn("standby could not open its coordinator", failed);
+      }
+      why = failed.toString();
+    }
+  }
+
+  private void closeCoordinator() {
+    C coordinator = open.getAndSet(null);
+    try {
+      if (coordinator != null) {
+        coordinator.close();
+      }
+    } catch (Exception failed) {
+      LOGGER.warn("standby could not close its coordinator", failed);
+    }
+  }
+
+  /** Stops waiting, and closes the coordinator if it is open. Idempotent. */
+  @Override
+  public void close() {
+    closed = true;
+    closeCoordinator();
+    thread.interrupt();
+  }
+}

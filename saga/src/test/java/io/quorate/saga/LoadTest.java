@@ -1,0 +1,135 @@
+package io.quorate.saga;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.retry.Retry;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import java.lang.ref.WeakReference;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
+
+/** Long calls, bursts, busy processors, and callers that stop waiting. */
+class LoadTest extends Running {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  private final Semaphore called = new Semaphore(0);
+  private final Step<String, Void> endless =
+      steps
+          .compensatable(
+              "print",
+              (c, order) -> {
+                called.release();
+                new CountDownLatch(1).await();
+              },
+              (c, order) -> {})
+          .timeout(Duration.ofHours(1));
+  private final SagaDefinition<String> report = saga(1, endless);
+
+  @Test
+  void long_calls_do_not_keep_the_slots_of_recovery() throws Exception {
+    try (SagaCoordinator first = open(report)) {
+      for (int i = 0; i < 3; i++) {
+        first.run(report, new TxId("report/" + i), "year", Duration.ZERO);
+      }
+      called.acquire(3);
+    }
+    opened(SagaCoordinator.open(log(), QUICK.withRecoveriesMax(1), report));
+    assertThat(called.tryAcquire(3, PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+  }
+
+  @Test
+  void cancel_and_deadline_interrupt_the_running_call() throws Exception {
+    var hurried =
+        SagaDefinition.named("hurried", 1, String.class)
+            .then(endless)
+            .deadline(Duration.ofMillis(200))
+            .build();
+    SagaCoordinator sagas = open(report, hurried);
+    sagas.run(report, ID, "year", Duration.ZERO);
+    called.acquire();
+    sagas.cancel(ID, "customer left").get();
+    assertThat(sagas.run(report, ID, "year", PATIENCE)).isInstanceOf(Outcome.Undone.class);
+    assertThat(sagas.run(hurried, new TxId("late"), "year", PATIENCE))
+        .isInstanceOf(Outcome.Undone.class);
+  }
+
+  @Test
+  void a_caller_that_stops_waiting_learns_the_step_and_is_forgotten() throws Exception {
+    SagaCoordinator sagas = open(report);
+    sagas.run(report, ID, "year", Duration.ZERO);
+    called.acquire();
+    assertThat(sagas.run(report, ID, "year", Duration.ZERO))
+        .isEqualTo(new Outcome.Pending<>(ID, Outcome.Direction.UNDECIDED, List.of("print")));
+    WeakReference<?> kept = cancelled(sagas.runAsync(report, ID, "year"));
+    System.gc();
+    assertThat(kept.refersTo(null)).isTrue();
+  }
+
+  private static WeakReference<?> cancelled(CompletableFuture<?> answer) {
+    answer.cancel(false);
+    return new WeakReference<>(answer);
+  }
+
+  /** The first call keeps its slot past its own time limit, and so past that of the second. */
+  @Test
+  void at_most_bounds_the_calls_and_waiting_uses_up_no_time_limit() throws Exception {
+    Semaphore goOn = new Semaphore(0);
+    var saga =
+        saga(
+            1,
+            steps
+                .pivot(
+                    "pay",
+                    (c, order) -> {
+                      called.release();
+                      if (order.equals("slow")) {
+                        goOn.acquireUninterruptibly();
+                      }
+                    })
+                .atMost(1)
+                .timeout(Duration.ofMillis(200))
+                .retry(Retry.never()));
+    SagaCoordinator sagas = open(saga);
+    var slow = sagas.runAsync(saga, ID, "slow");
+    called.acquire();
+    var waiting = sagas.runAsync(saga, new TxId("next"), "quick");
+    assertThat(slow.get()).isInstanceOf(Outcome.Parked.class);
+    assertThat(called.availablePermits()).isZero();
+    goOn.release();
+    assertThat(waiting.get()).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void the_lease_is_renewed_while_all_carriers_compute() throws Exception {
+    opened(SagaCoordinator.open(log(), QUICK.withLease(Duration.ofSeconds(1)), report));
+    AtomicBoolean busy = new AtomicBoolean(true);
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    try (Connection own = database.getConnection();
+        var enough = own.prepareStatement("select 1 from tx_epoch where renewals > 3")) {
+      for (int i = 0; i < 4 * Runtime.getRuntime().availableProcessors(); i++) {
+        Thread.startVirtualThread(
+            () -> {
+              while (busy.get()) {
+                Thread.onSpinWait();
+              }
+            });
+      }
+      while (!enough.executeQuery().next() && System.nanoTime() < end) {
+        LockSupport.parkNanos(10_000_000);
+      }
+      assertThat(enough.executeQuery().next()).isTrue();
+    } finally {
+      busy.set(false);
+    }
+  }
+}

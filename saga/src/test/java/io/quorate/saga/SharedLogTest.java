@@ -1,0 +1,121 @@
+package io.quorate.saga;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.commitment.BranchPlan;
+import io.quorate.core.tx.commitment.Commitment;
+import io.quorate.core.tx.commitment.Opening;
+import io.quorate.core.tx.commitment.Participants;
+import io.quorate.core.tx.commitment.Registration;
+import io.quorate.core.tx.commitment.Terms;
+import io.quorate.core.tx.log.EpochHeldException;
+import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.runtime.ReusedIdException;
+import io.quorate.core.tx.runtime.TransactionRuntime;
+import io.quorate.core.wal.FileSystemDisk;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Sagas, and the commitment protocol as TCC uses it, on one log. */
+class SharedLogTest extends Running {
+
+  private static final ProtocolId TCC = new ProtocolId("tcc", "transaction", 1);
+  private static final TxId FLIGHT = new TxId("flight/1");
+  private static final byte[] SEAT =
+      new Opening(Duration.ofHours(1), List.of(new BranchPlan("seat", "seats", new byte[0])), true)
+          .encode();
+
+  private final CountDownLatch called = new CountDownLatch(2);
+  private final CountDownLatch goOn = new CountDownLatch(1);
+  private final SagaDefinition<String> saga =
+      saga(
+          1,
+          steps.retriable(
+              "ship",
+              (c, order) -> {
+                called.countDown();
+                goOn.await();
+              }));
+
+  private TransactionRuntime reservations(TransactionLog log) throws Exception {
+    Participants seats =
+        new Participants() {
+          @Override
+          public Terms terms(String participant) {
+            return Terms.defaults();
+          }
+
+          @Override
+          public Verdict perform(BranchRef ref, BranchPlan branch, byte @Nullable [] held)
+              throws InterruptedException {
+            if (ref.phase() == Phase.CONFIRM) {
+              called.countDown();
+              goOn.await();
+            }
+            return new Verdict.Ok(new byte[0]);
+          }
+        };
+    return opened(
+        TransactionRuntime.open(
+            log, List.of(Commitment.protocol(TCC, Registration.FORCED, seats)), QUICK));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void each_kind_recovers_its_own_after_a_restart_of_one_or_both(boolean both) throws Exception {
+    TransactionLog log = log();
+    SagaCoordinator first = opened(SagaCoordinator.open(log, QUICK, saga));
+    TransactionRuntime before = reservations(log);
+    first.run(saga, ID, "lamp", Duration.ZERO);
+    var unused = before.start(TCC, FLIGHT, SEAT);
+    called.await();
+    before.close();
+    assertThatThrownBy(() -> log.acquire("stranger", Duration.ofSeconds(1)))
+        .isInstanceOf(EpochHeldException.class);
+    if (both) {
+      first.close();
+    }
+    goOn.countDown();
+    SagaCoordinator sagas = both ? opened(SagaCoordinator.open(log, QUICK, saga)) : first;
+    TransactionRuntime after = reservations(log);
+    until(() -> sagas.operator().unfinished(10).isEmpty());
+    assertThat(sagas.outcome(ID)).containsInstanceOf(Outcome.Done.class);
+    assertThat(after.outcome(FLIGHT)).containsInstanceOf(Outcome.Done.class);
+    assertThat(sagas.outcome(FLIGHT)).isEmpty();
+    assertThatThrownBy(() -> sagas.run(saga, FLIGHT, "lamp")).isInstanceOf(ReusedIdException.class);
+  }
+
+  @Test
+  void another_class_loader_is_refused_before_it_opens_the_lock_file(@TempDir Path directory)
+      throws Exception {
+    opened(new FileSystemDisk(directory).lock("lock", "the first application"));
+    URL core = FileSystemDisk.class.getProtectionDomain().getCodeSource().getLocation();
+    Class<?> other =
+        opened(new URLClassLoader(new URL[] {core}, ClassLoader.getPlatformClassLoader()))
+            .loadClass(FileSystemDisk.class.getName());
+    Object disk = other.getConstructor(Path.class).newInstance(directory);
+    assertThatThrownBy(
+            () ->
+                other
+                    .getMethod("lock", String.class, String.class)
+                    .invoke(disk, "lock", "the second"))
+        .cause()
+        .hasMessageContaining("the first application");
+  }
+}

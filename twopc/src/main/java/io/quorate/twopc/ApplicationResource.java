@@ -1,0 +1,40 @@
+package io.quorate.twopc;
+
+import io.quorate.core.tx.Verdict;
+import java.sql.SQLException;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+
+/** The home of an XA resource whose connection stays with the application, which closes it. */
+record ApplicationResource(XAResource resource, Branches branches) implements XaBranch.Home {
+  @Override
+  public void free() {}
+
+  @Override
+  public void drop() {}
+
+  @Override
+  public void leave() {}
+
+  @Override
+  public boolean holds(BranchId id) throws SQLException {
+    if (!branches.hasXa()) {
+      throw new SQLException("no participant of the kind xa is known that could hold it");
+    }
+    for (Participant each : branches.participants()) {
+      if (each.store() instanceof XaStore store && store.holds(id)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public Verdict finish(BranchId id, boolean commit, int attempt) {
+    try {
+      return XaAnswers.finish(resource, id, commit, attempt);
+    } catch (XAException | RuntimeException broken) {
+      return branches.finishAnywhere(id, commit, attempt);
+    }
+  }
+}

@@ -1,0 +1,25 @@
+package io.quorate.twopc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** The databases whose statements are read differently. */
+enum SqlDialect {
+  POSTGRESQL,
+  H2,
+  MYSQL,
+  ORACLE,
+
+  /** Its DDL is taken to be transactional, as in Db2 and SQL Server. */
+  OTHER;
+
+  static SqlDialect of(Connection connection) throws SQLException {
+    return switch (connection.getMetaData().getDatabaseProductName()) {
+      case "PostgreSQL" -> POSTGRESQL;
+      case "H2" -> H2;
+      case "MySQL", "MariaDB" -> MYSQL;
+      case "Oracle" -> ORACLE;
+      default -> OTHER;
+    };
+  }
+}

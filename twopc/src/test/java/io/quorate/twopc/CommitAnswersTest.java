@@ -1,0 +1,166 @@
+package io.quorate.twopc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
+import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** Commits that get an odd answer, none, or one from another server; and their order. */
+@Timeout(90)
+class CommitAnswersTest {
+  @RegisterExtension final Opened opened = new Opened();
+  @TempDir Path directory;
+
+  private final Tapped a = new Tapped(Postgres.newDatabase());
+
+  CommitAnswersTest() throws SQLException {}
+
+  private Banks banks(TwoPhaseConfig config) throws Exception {
+    return opened.add(
+        new Banks(directory.resolve("log"), config, a.dataSource(), Postgres.newDatabase()));
+  }
+
+  private static Outcome<TxId> withdraw(Banks banks) throws SQLException {
+    TwoPhaseTransaction tx = banks.coordinator.begin();
+    Sql.execute(tx.connection(banks.atA), "update account set cents = cents - 10");
+    return tx.commit();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"XX000", "08P01", "57014"})
+  void an_error_that_may_be_a_poolers_is_looked_up(String state) throws Exception {
+    Banks banks = banks(Banks.CONFIG);
+    a.state = state;
+    a.lose("COMMIT", true);
+    assertThat(withdraw(banks)).isInstanceOf(Outcome.Done.class);
+    a.lose("COMMIT", false);
+    assertThat(withdraw(banks)).isInstanceOf(Outcome.Undone.class);
+    assertThat(banks.cents(banks.a)).isEqualTo(90);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"COMMIT", "prepare transaction", "commit prepared"})
+  void silence_is_pending_in_time_and_the_outcome_follows(String statement) throws Exception {
+    Banks banks = banks(Banks.CONFIG.withParallel(false).withAnswerWithin(Duration.ofMillis(200)));
+    CompletableFuture<Boolean> goOn = new CompletableFuture<>();
+    a.watch(
+        sql -> {
+          if (sql.contains(statement)) {
+            goOn.completeOnTimeout(false, 20, TimeUnit.SECONDS).join();
+          }
+        });
+    Outcome<?> told = statement.equals("COMMIT") ? withdraw(banks) : banks.transfer(10);
+    assertThat(told).isInstanceOf(Outcome.Pending.class);
+    assertThat(banks.coordinator.outcome(told.id())).containsInstanceOf(Outcome.Pending.class);
+    goOn.complete(true);
+    Opened.until(() -> banks.coordinator.outcome(told.id()).orElse(null) instanceof Outcome.Done);
+    assertThat(banks.cents(banks.a)).isEqualTo(90);
+  }
+
+  @Test
+  void coordinator_and_log_close_beside_a_database_that_hangs() throws Exception {
+    var log =
+        JdbcTransactionLog.open(JdbcLogConfig.builder(a.dataSource()).createTables(true).build());
+    var coordinator = TwoPhaseCoordinator.open(log, Banks.CONFIG, () -> 0);
+    CompletableFuture<Boolean> goOn =
+        new CompletableFuture<Boolean>().completeOnTimeout(false, 40, TimeUnit.SECONDS);
+    a.watch(sql -> goOn.join());
+    coordinator.close();
+    log.close();
+    assertThat(goOn.complete(true)).as("still hangs").isTrue();
+  }
+
+  @Test
+  void after_a_change_to_a_copy_of_the_server_no_number_is_believed() throws Exception {
+    Path data = directory.resolve("first");
+    MortalPostgres.start(data, 0).close();
+    Path copy = directory.resolve("copy");
+    assertThat(new ProcessBuilder("cp", "-a", data.toString(), copy.toString()).start().waitFor())
+        .isZero();
+    DataSource first = Postgres.database(opened.add(MortalPostgres.start(data, 0)), "postgres");
+    DataSource second = Postgres.database(opened.add(MortalPostgres.start(copy, 0)), "postgres");
+    Sql.execute(
+        second,
+        "do 'begin for i in 1..50 loop perform pg_current_xact_id(); commit; end loop; end'");
+    a.real = first;
+    Banks banks = banks(Banks.CONFIG);
+    for (String statement : List.of("COMMIT", "commit prepared")) {
+      a.real = first;
+      a.lose(statement, false);
+      a.watch(
+          sql -> {
+            if (sql.contains(statement)) {
+              a.real = second;
+            }
+          });
+      Outcome<?> told = statement.equals("COMMIT") ? withdraw(banks) : banks.transfer(10);
+      assertThat(told).isInstanceOf(Outcome.Hazard.class).asString().contains("another server");
+    }
+  }
+
+  @Test
+  void a_server_that_only_reads_decides_nothing() throws Exception {
+    PGSimpleDataSource replica = Postgres.newDatabase();
+    replica.setOptions("-c default_transaction_read_only=on");
+    byte[] notReplayedYet = new XactId("999999999", "", "").encode();
+    PostgresStore store = new PostgresStore(replica);
+    assertThat(store.readBack(notReplayedYet)).isInstanceOf(Verdict.Unknown.class);
+    assertThat(store.finish(new BranchId(new TxId("bank.1.zy"), "a"), true, notReplayedYet, 1))
+        .isInstanceOf(Verdict.Unknown.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "select pg_advisory_xact_lock(1),true",
+    "select pg_advisory_lock(1),false",
+    "select 1 from account for update,true",
+    "select 1 from account for update,false"
+  })
+  void a_lock_is_released_after_what_it_guards_has_committed(String lock, boolean parallel)
+      throws Exception {
+    Tapped b = new Tapped(Postgres.newDatabase());
+    Banks banks =
+        opened.add(
+            new Banks(
+                directory, Banks.CONFIG.withParallel(parallel), a.dataSource(), b.dataSource()));
+    List<Long> seen = new CopyOnWriteArrayList<>();
+    Connection reader = opened.add(b.real.getConnection());
+    b.lose("commit prepared", false);
+    a.watch(
+        sql -> {
+          try {
+            if (sql.toLowerCase(Locale.ROOT).startsWith("commit")) {
+              seen.add(Sql.number(reader, "select cents from account"));
+            }
+          } catch (SQLException e) {
+            throw new AssertionError(e);
+          }
+        });
+    TwoPhaseTransaction tx = banks.coordinator.begin();
+    Sql.execute(tx.connection(banks.atA), lock);
+    Sql.execute(tx.connection(banks.atB), "update account set cents = 7");
+    assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
+    assertThat(seen).containsExactly(7L);
+  }
+}
