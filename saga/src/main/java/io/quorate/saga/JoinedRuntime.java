@@ -3,6 +3,7 @@ package io.quorate.saga;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.JoinableLog;
+import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.TransactionProtocol;
@@ -12,6 +13,7 @@ import io.quorate.core.tx.runtime.Standby;
 import io.quorate.core.tx.runtime.TransactionReader;
 import io.quorate.core.tx.runtime.TransactionRuntime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,11 @@ import java.util.concurrent.locks.LockSupport;
  * their outcomes are polled.
  */
 final class JoinedRuntime implements SagaRuntime {
+  /**
+   * How far the log's time can be ahead in an instance that has opened it later than the holder.
+   */
+  private static final Duration SKEW = Duration.ofSeconds(2);
+
   private final JoinableLog log;
   private final Duration pollInterval;
   private final Map<ProtocolId, TransactionProtocol<?>> protocols = new LinkedHashMap<>();
@@ -67,8 +74,12 @@ final class JoinedRuntime implements SagaRuntime {
   }
 
   private void submit(TransactionProtocol<?> protocol, TxId tx, byte[] input) {
+    Instant now = log.now();
+    LogRecord begin = protocol.enlist(tx, input, now);
     try {
-      log.submit(protocol.enlist(tx, input, log.now()));
+      log.submit(
+          new LogRecord(
+              tx, 0, begin.kind(), begin.force(), now.minus(SKEW), begin.locks(), begin.body()));
     } catch (SequenceConflictException exists) {
       TransactionReader.requireSame(protocol, tx, log.read(tx), input);
     }

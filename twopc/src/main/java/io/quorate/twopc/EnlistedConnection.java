@@ -123,6 +123,15 @@ final class EnlistedConnection implements InvocationHandler {
     }
   }
 
+  /** Ends {@link #limit}, which costs a virtual thread a timer for each read. */
+  void unlimit() {
+    try {
+      session.undoCall("setNetworkTimeout");
+    } catch (SQLException closed) {
+      session.spoil();
+    }
+  }
+
   /** For the coordinator. */
   Connection connection() {
     return connection;

@@ -12,8 +12,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A branch in PostgreSQL, on the connection that its work was done on. */
 final class PostgresBranch implements Branch {
-  private static final String NUMBER =
-      "select pg_current_xact_id_if_assigned(), " + XactId.LIFE + ", " + ServerIdentity.START;
+  private static final String ORIGIN = XactId.LIFE + ", " + ServerIdentity.START;
+  private static final String NUMBER = "select pg_current_xact_id_if_assigned(), " + ORIGIN;
+
+  /** A change of foreign tables alone assigns no number, and its commit matters all the same. */
+  private static final String NEW_NUMBER = "select pg_current_xact_id(), " + ORIGIN;
 
   /** A change of rows holds a stronger lock on its table than reading or locking them. */
   private static final String WRITE_LOCKS =
@@ -102,7 +105,8 @@ final class PostgresBranch implements Branch {
     }
     pinned.over();
     // Prepared: each connection parses and plans it once.
-    try (PreparedStatement statement = pinned.connection().prepareStatement(NUMBER);
+    try (PreparedStatement statement =
+            pinned.connection().prepareStatement(isKnownToHaveWritten() ? NEW_NUMBER : NUMBER);
         ResultSet row = statement.executeQuery()) {
       row.next();
       String assigned = row.getString(1);

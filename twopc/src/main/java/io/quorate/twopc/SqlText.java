@@ -205,7 +205,11 @@ final class SqlText {
               Trait.TEMPORARY);
       case "get_lock" -> traits.addAll(Set.of(Trait.LOCKS, Trait.CHANGES_SESSION));
       case "@" ->
-          addIf(dialect == SqlDialect.MYSQL || dialect == SqlDialect.H2, Trait.CHANGES_SESSION);
+          addIf(
+              (dialect == SqlDialect.MYSQL || dialect == SqlDialect.H2)
+                  && !before.equals("@")
+                  && !word(tokens, at + 1).equals("@"),
+              Trait.CHANGES_SESSION);
       case "set_config" -> {
         String name = word(tokens, at + 2);
         boolean isLiteral = name.startsWith("'") && word(tokens, at + 3).equals(",");

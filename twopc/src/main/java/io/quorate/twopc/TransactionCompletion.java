@@ -1,5 +1,6 @@
 package io.quorate.twopc;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.core.tx.Outcome;
@@ -353,6 +354,7 @@ final class TransactionCompletion {
     tx.keep(writers);
     List<BranchPlan> plans = new ArrayList<>(writers.length);
     for (EnlistedBranch part : writers) {
+      requireNonNull(part.branch().pinned()).unlimit(); // The runtime limits its own calls.
       plans.add(early ? Branches.toProve(part.branch()) : Branches.toPrepare(part.branch()));
     }
     if (!early) {

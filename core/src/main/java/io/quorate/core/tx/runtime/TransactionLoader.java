@@ -2,6 +2,7 @@ package io.quorate.core.tx.runtime;
 
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import java.util.List;
@@ -30,7 +31,12 @@ final class TransactionLoader {
     try {
       protocol = asked.views().reader(history.getFirst());
     } catch (UnreadableHistoryException unreadable) {
-      asked.broken(tx, unreadable);
+      if (isOfAnotherKind(asked, history.getFirst()) && asked.recovery().whySetAside(tx) == null) {
+        // Logged only at the next attempt: the coordinator of that kind may be about to open.
+        boolean unused = asked.recovery().setAside(tx, unreadable.getMessage() + " yet");
+      } else {
+        asked.broken(tx, unreadable);
+      }
       quiet.run();
       return false;
     }
@@ -52,5 +58,13 @@ final class TransactionLoader {
       mine.go();
     }
     return true;
+  }
+
+  private static boolean isOfAnotherKind(TransactionRuntime runtime, LogRecord begin) {
+    try {
+      return runtime.shared().of(ProtocolId.of(begin).family()).isEmpty();
+    } catch (RuntimeException namesNoProtocol) {
+      return false;
+    }
   }
 }
