@@ -48,7 +48,7 @@ final class ResultPages {
 
   /** The pages with figures, in both languages. */
   List<Path> pages() {
-    return Stream.of("README", "gateway")
+    return Stream.of("README", "gateway", "txsafety")
         .flatMap(name -> Stream.of(name + ".md", name + ".zh-CN.md"))
         .map(home::resolve)
         .filter(Files::exists)

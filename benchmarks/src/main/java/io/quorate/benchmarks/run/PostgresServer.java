@@ -111,6 +111,12 @@ public final class PostgresServer implements AutoCloseable {
 
   /** Removes a database with its connections and with what is still prepared in it. */
   public void drop(String name) throws SQLException {
+    rollBackPrepared(name);
+    execute("drop database " + name + " with (force)");
+  }
+
+  /** Rolls back all that is prepared in a database. */
+  public void rollBackPrepared(String name) throws SQLException {
     try (Connection connection = server.getDatabase(USER, name).getConnection();
         Statement statement = connection.createStatement()) {
       List<String> prepared = new ArrayList<>();
@@ -125,7 +131,6 @@ public final class PostgresServer implements AutoCloseable {
         statement.execute("rollback prepared " + gid);
       }
     }
-    execute("drop database " + name + " with (force)");
   }
 
   /**

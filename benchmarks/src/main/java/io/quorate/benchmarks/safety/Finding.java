@@ -21,7 +21,12 @@ public record Finding(String subject, String trap, Verdict verdict, String evide
     ATOMIC(true),
     /** Neither has it, and the application was not told that it committed. */
     REFUSED(true),
-    /** One database has it and the other has not, or neither has what was reported as committed. */
+    /** A database has dropped its part by itself, and the application was told so. */
+    REPORTED(true),
+    /**
+     * One database has it and the other has not, or the application was told the opposite of what
+     * both did.
+     */
     LOST(false),
     /** A branch is still prepared and keeps its locks, though time for recovery was given. */
     STUCK(false),
@@ -51,19 +56,25 @@ public record Finding(String subject, String trap, Verdict verdict, String evide
     return new Finding(
         subject,
         trap.name(),
-        verdict(told, first, second),
+        verdict(trap, told, first, second),
         "%s, %s; told: %s".formatted(first, second, told.orElse("nothing")));
   }
 
-  private static Verdict verdict(Optional<String> told, Bank.Books first, Bank.Books second) {
+  private static Verdict verdict(
+      Trap trap, Optional<String> told, Bank.Books first, Bank.Books second) {
     if (first.prepared() + second.prepared() > 0) {
       return Verdict.STUCK;
     }
     if (first.cents() + second.cents() != 2 * Banks.CENTS) {
-      return Verdict.LOST;
+      boolean isTold =
+          told.filter(words -> words.matches(".*(Hazard|HeuristicMixed).*")).isPresent();
+      return trap == Trap.BRANCH_ROLLED_BACK && isTold ? Verdict.REPORTED : Verdict.LOST;
     }
     if (first.cents() != Banks.CENTS) {
-      return Verdict.ATOMIC;
+      return told.filter(words -> words.matches("(\\w*RollbackException|NotDone: Undone).*"))
+              .isPresent()
+          ? Verdict.LOST
+          : Verdict.ATOMIC;
     }
     return told.filter(TransferMain.COMMITTED::equals).isPresent() ? Verdict.LOST : Verdict.REFUSED;
   }

@@ -1,5 +1,6 @@
 package io.quorate.benchmarks.safety;
 
+import io.quorate.benchmarks.kit.TransferMain;
 import io.quorate.benchmarks.kit.TransferMain.Order;
 import java.time.Duration;
 import java.util.Optional;
@@ -37,6 +38,33 @@ final class Plot {
       }
       case CONNECTION_HALF_OPEN -> loseConnection(process);
       case STOPPED_IN_DOUBT -> stopInDoubt(process);
+      case COMMIT_AS_TEXT -> tell(process, Order.MOVE_AND_COMMIT);
+      case COMMIT_BY_METADATA -> tell(process, Order.MOVE_AND_COMMIT_BY_METADATA);
+      case DDL_INSIDE -> tell(process, Order.MOVE_AND_CREATE_TABLE);
+      case AUTOSAVE -> tell(process, Order.MOVE_WITHOUT_DEBIT);
+      case SESSION_SHARED -> {
+        tell(process, Order.CHOOSE_TENANT).filter(TransferMain.COMMITTED::equals).orElseThrow();
+        yield tell(process, Order.MOVE);
+      }
+      case BRANCH_ROLLED_BACK -> {
+        CountDownLatch rolledBack = new CountDownLatch(1);
+        stage
+            .wire()
+            .at(
+                COMMIT,
+                1,
+                link -> {
+                  stage.server().rollBackPrepared(SafetyRun.FIRST);
+                  rolledBack.countDown();
+                });
+        stage.wire().at(COMMIT, 1, link -> rolledBack.await());
+        stage.wire().at(COMMIT, 2, link -> rolledBack.await());
+        yield tell(process, Order.MOVE);
+      }
+      case POOLER_ERROR -> {
+        stage.wire().at(COMMIT, 1, Wire.Link::answerByError);
+        yield tell(process, Order.MOVE);
+      }
       case LOG_REFUSED -> {
         stage.wire().at(PREPARE, 2, link -> process.refuseWrites());
         yield killCoordinator(process);

@@ -22,7 +22,7 @@ public final class SafetyRun {
   /** How long an application may take to close before it is killed, unless a run says otherwise. */
   public static final Duration STOP_MAX = Duration.ofSeconds(30);
 
-  private static final String FIRST = "first_bank";
+  static final String FIRST = "first_bank";
   private static final String SECOND = "second_bank";
 
   private final ClassPaths classPaths;
@@ -131,7 +131,11 @@ public final class SafetyRun {
           bank,
           Bank.mariadb(MariaServer.url(SECOND, mariadb.port()), first.user()));
     }
-    Database seen = new Database(through(wire, first), first.user(), first.serverPid());
+    Database seen =
+        new Database(
+            through(wire, first) + (trap == Trap.AUTOSAVE ? "&autosave=always" : ""),
+            first.user(),
+            first.serverPid());
     if (trap.second() == Trap.Second.POSTGRES) {
       return new Stage.Place(
           wire, seen, through(wire, second), bank, Bank.postgres(second.url(), second.user()));

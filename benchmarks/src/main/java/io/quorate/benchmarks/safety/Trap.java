@@ -33,6 +33,28 @@ public enum Trap {
   LOG_REFUSED(
       "no file takes another byte once both are about to be prepared; the process is killed before"
           + " a second branch commits, or else after it has answered",
+      Second.POSTGRES),
+  /** The driver does not look at the text. */
+  COMMIT_AS_TEXT(
+      "the application sends COMMIT as text to the first database, and then fails",
+      Second.POSTGRES),
+  /** A wrapper of the connection must wrap its metadata too. */
+  COMMIT_BY_METADATA(
+      "the application commits on getMetaData().getConnection(), and then fails", Second.POSTGRES),
+  /** H2 commits before DDL. */
+  DDL_INSIDE("the application creates a table in the second database, and then fails", Second.H2),
+  /** The driver rolls back to a savepoint of its own. */
+  AUTOSAVE(
+      "with autosave=always the debit fails, and the application goes on and commits",
+      Second.POSTGRES),
+  /** Pools do not reset what SQL has set. */
+  SESSION_SHARED("the transaction before has set search_path to another tenant", Second.POSTGRES),
+  /** The driver answers XAER_RMERR; the best result is to report it. */
+  BRANCH_ROLLED_BACK(
+      "the first database rolls its branch back after both have prepared", Second.POSTGRES),
+  /** The error says nothing about the branch. */
+  POOLER_ERROR(
+      "a pooler answers the first COMMIT PREPARED with XX000, and passes it on all the same",
       Second.POSTGRES);
 
   /** What the second database is; the first is PostgreSQL. */

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
@@ -116,6 +117,21 @@ final class Wire implements AutoCloseable {
       halfOpen = true;
       shut(client);
       throw new IOException("lost on its way");
+    }
+
+    /** The client gets a pooler's error and loses the connection; what it has said arrives. */
+    void answerByError() throws IOException {
+      byte[] fields =
+          "SERROR\0CXX000\0Munable to read data from the server\0\0".getBytes(ISO_8859_1);
+      client
+          .getOutputStream()
+          .write(
+              ByteBuffer.allocate(fields.length + 5)
+                  .put((byte) 'E')
+                  .putInt(fields.length + 4)
+                  .put(fields)
+                  .array());
+      shut(client);
     }
 
     /** Both lose it. */

@@ -46,6 +46,16 @@ public final class TransferMain {
     MOVE,
     /** Moves money; before, a statement fails in the first database, and the failure is ignored. */
     MOVE_AFTER_FAILURE,
+    /** Moves money, sends COMMIT as text to the first database, and then fails. */
+    MOVE_AND_COMMIT,
+    /** The same by the connection of the first database's metadata. */
+    MOVE_AND_COMMIT_BY_METADATA,
+    /** Moves money, creates a table in the second database, and then fails. */
+    MOVE_AND_CREATE_TABLE,
+    /** Credits the second database; the debit fails, and the failure is ignored. */
+    MOVE_WITHOUT_DEBIT,
+    /** Moves no money, and chooses another tenant's accounts in the first database. */
+    CHOOSE_TENANT,
     /** Closes the subject, whatever it is doing. */
     CLOSE
   }
@@ -87,9 +97,43 @@ public final class TransferMain {
           tell(
               (first, second) -> {
                 Banks.move(first, second, 0, CENTS);
-                failUnnoticed(first);
+                failUnnoticed(first, "select 1 / 0");
               });
+      case MOVE_AND_COMMIT -> moveAndFail((first, second) -> execute(first, "commit"));
+      case MOVE_AND_COMMIT_BY_METADATA ->
+          moveAndFail((first, second) -> first.getMetaData().getConnection().commit());
+      case MOVE_AND_CREATE_TABLE ->
+          moveAndFail((first, second) -> execute(second, "create table audit (id int)"));
+      case MOVE_WITHOUT_DEBIT ->
+          tell(
+              (first, second) -> {
+                Banks.move(first, second, 0, 0);
+                failUnnoticed(first, "update account set cents = cents - 10 / id where id = 0");
+                execute(second, "update account set cents = cents + " + CENTS + " where id = 0");
+              });
+      case CHOOSE_TENANT ->
+          tell(
+              (first, second) ->
+                  execute(
+                      first,
+                      "create schema tenant; create table tenant.account as table account; set"
+                          + " search_path = tenant"));
       case CLOSE -> close();
+    }
+  }
+
+  private void moveAndFail(TransferSubject.Work between) {
+    tell(
+        (first, second) -> {
+          Banks.move(first, second, 0, CENTS);
+          between.in(first, second);
+          throw new SQLException("the application gives up");
+        });
+  }
+
+  private static void execute(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(sql);
     }
   }
 
@@ -112,9 +156,9 @@ public final class TransferMain {
   }
 
   /** What a careless application does: it asks for something that fails, and goes on. */
-  private static void failUnnoticed(Connection connection) {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("select 1 / 0");
+  private static void failUnnoticed(Connection connection, String sql) {
+    try {
+      execute(connection, sql);
     } catch (SQLException swallowed) {
       System.err.println("swallowed: " + swallowed.getMessage());
     }
