@@ -55,7 +55,7 @@ final class ResultPagesTest {
     List<List<String>> asked =
         new ResultPages(HOME)
             .pages().stream().map(ResultPagesTest::read).map(ResultPagesTest::comments).toList();
-    assertThat(asked).hasSize(4);
+    assertThat(asked).hasSize(6);
     for (int english = 0; english < asked.size(); english += 2) {
       assertThat(asked.get(english)).isNotEmpty().isEqualTo(asked.get(english + 1));
     }
