@@ -28,6 +28,10 @@ record Allowance(String rule, String where, String why) {
               "io.quorate.saga.SagaProtocol",
               "perform, where the world is touched, keeps an interrupt for its caller"),
           new Allowance(
+              "purity",
+              "io.quorate.saga.StepContext",
+              "is used by the code of a step, which a cancel interrupts"),
+          new Allowance(
               "thread-locals",
               "io.quorate.twopc.jta.JtaTransactions",
               "Jakarta Transactions gives a transaction to a thread: its methods have no argument"),

@@ -33,7 +33,11 @@ final class ArchitectureTest {
           "io.quorate.twopc");
 
   /** A coordinator's face is all of its module that runs something. */
-  private static final Predicate<JavaClass> FACE = in("io.quorate.saga.SagaCoordinator");
+  private static final Predicate<JavaClass> FACE =
+      in(
+          "io.quorate.saga.SagaCoordinator",
+          "io.quorate.saga.SagaRuntime",
+          "io.quorate.saga.JoinedRuntime");
 
   private static final Predicate<JavaClass> PROTOCOL =
       in(

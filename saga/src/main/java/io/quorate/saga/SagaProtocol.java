@@ -1,6 +1,7 @@
 package io.quorate.saga;
 
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
@@ -203,7 +203,7 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
   }
 
   @Override
-  public Optional<Semaphore> slots(SagaState<I> state, Call call) {
+  public Optional<CallLimit> slots(SagaState<I> state, Call call) {
     return state.definitionOf(call.ref().branch()).slots();
   }
 

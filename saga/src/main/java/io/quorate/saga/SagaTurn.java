@@ -61,7 +61,7 @@ final class SagaTurn<I> {
   }
 
   /**
-   * Writes a forced record before any call, even one without facts: it shows that calls were made.
+   * Has a record fsynced before any call, even one without facts: it shows that calls were made.
    */
   void markFirstStart() {
     isFirstStart = true;

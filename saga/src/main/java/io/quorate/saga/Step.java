@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.log.LogRecord;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +107,7 @@ public final class Step<I, R> {
       @Nullable Function<I, String> lock,
       Duration lockWait,
       Set<Class<? extends Throwable>> refusals,
-      Optional<Semaphore> slots) {}
+      Optional<CallLimit> slots) {}
 
   private Step(
       String name,
@@ -287,10 +287,7 @@ public final class Step<I, R> {
    * @param calls at least 1
    */
   public Step<I, R> atMost(int calls) {
-    if (calls < 1) {
-      throw new IllegalArgumentException(
-          "step %s: atMost: %d (expected: >= 1)".formatted(name, calls));
-    }
+
     return with(
         new Policy<>(
             policy.retry,
@@ -299,10 +296,10 @@ public final class Step<I, R> {
             policy.lock,
             policy.lockWait,
             policy.refusals,
-            Optional.of(new Semaphore(calls, true))));
+            Optional.of(new CallLimit(calls))));
   }
 
-  Optional<Semaphore> slots() {
+  Optional<CallLimit> slots() {
     return policy.slots;
   }
 

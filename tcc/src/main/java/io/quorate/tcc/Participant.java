@@ -3,6 +3,7 @@ package io.quorate.tcc;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
@@ -12,7 +13,6 @@ import io.quorate.core.tx.commitment.Terms;
 import io.quorate.core.tx.remote.BranchHandler;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 
 /**
  * A participant of TCC transactions: it reserves something until the transaction is decided, then
@@ -37,7 +37,7 @@ public final class Participant<I, R> {
   private final Terms terms;
   private final Backend backend;
   private final boolean asks;
-  private final Optional<Semaphore> slots;
+  private final Optional<CallLimit> slots;
 
   Participant(
       String name,
@@ -46,7 +46,7 @@ public final class Participant<I, R> {
       Terms terms,
       Backend backend,
       boolean asks,
-      Optional<Semaphore> slots) {
+      Optional<CallLimit> slots) {
     this.name = name;
     this.input = input;
     this.answer = answer;
@@ -118,14 +118,12 @@ public final class Participant<I, R> {
    * @param calls at least 1
    */
   public Participant<I, R> atMost(int calls) {
-    if (calls < 1) {
-      throw new IllegalArgumentException("atMost: " + calls + " (expected: >= 1)");
-    }
+
     return new Participant<>(
-        name, input, answer, terms, backend, asks, Optional.of(new Semaphore(calls, true)));
+        name, input, answer, terms, backend, asks, Optional.of(new CallLimit(calls)));
   }
 
-  Optional<Semaphore> slots() {
+  Optional<CallLimit> slots() {
     return slots;
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.tcc;
 
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.commitment.BranchPlan;
 import io.quorate.core.tx.commitment.Participants;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /** The participants of a coordinator, and the limits on callers' reservations. */
@@ -72,7 +72,7 @@ final class Registry implements Participants {
   }
 
   @Override
-  public Optional<Semaphore> slots(String participant) {
+  public Optional<CallLimit> slots(String participant) {
     return get(participant).slots();
   }
 

@@ -2,6 +2,7 @@ package io.quorate.twopc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.time.BoundedWait;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.Outcome;
@@ -9,7 +10,6 @@ import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.commitment.Commitment;
 import io.quorate.core.tx.commitment.Registration;
-import io.quorate.core.tx.internal.BoundedWait;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.log.TransactionLog;

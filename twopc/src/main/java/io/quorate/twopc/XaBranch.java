@@ -1,7 +1,7 @@
 package io.quorate.twopc;
 
 import io.quorate.core.tx.Verdict;
-import io.quorate.core.tx.internal.SqlFailures;
+import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.transaction.xa.XAException;

@@ -1,6 +1,7 @@
 package io.quorate.twopc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
@@ -162,5 +163,26 @@ class CommitAnswersTest {
     Sql.execute(tx.connection(banks.atB), "update account set cents = 7");
     assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
     assertThat(seen).containsExactly(7L);
+  }
+
+  @Test
+  void the_database_of_the_log_does_not_commit_first_with_only_a_lock() throws Exception {
+    Banks banks = banks(Banks.CONFIG);
+    Participant withLog = Participant.postgresWithLog("b", banks.b);
+    var log =
+        opened.add(
+            JdbcTransactionLog.open(JdbcLogConfig.builder(banks.b).createTables(true).build()));
+    var coordinator =
+        opened.add(TwoPhaseCoordinator.open(log, Banks.CONFIG, () -> 0, withLog, banks.atA));
+    TwoPhaseTransaction tx = coordinator.begin();
+    Sql.execute(tx.connection(withLog), "select 1 from account for update");
+    Sql.execute(tx.connection(banks.atA), "update account set cents = 7");
+    a.watch(
+        sql ->
+            assertThatThrownBy(
+                    () -> Sql.execute(banks.b, "select 1 from account for update nowait"))
+                .isInstanceOf(SQLException.class));
+    assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
+    assertThat(a.sent).endsWith("COMMIT");
   }
 }

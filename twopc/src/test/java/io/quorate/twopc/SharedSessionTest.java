@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.file.FileTransactionLog;
@@ -25,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -250,7 +255,8 @@ class SharedSessionTest {
   @ParameterizedTest
   @EnumSource(Pool.class)
   void connections_that_cannot_write_leave_the_pool(Pool kind) throws Exception {
-    DataSource pool = opened.add(kind.of(Postgres.newDatabase().getURL(), 2));
+    PGSimpleDataSource database = Postgres.newDatabase();
+    DataSource pool = opened.add(kind.of(database.getURL(), 2));
     Banks banks = opened.add(new Banks(directory, Banks.CONFIG, pool, Postgres.newDatabase()));
     demote(pool);
     int failures = 0;
@@ -264,5 +270,27 @@ class SharedSessionTest {
     demote(pool);
     log.renew(epoch);
     assertThat(log.read(new TxId("a"))).hasSize(1);
+    Barrier barrier = Barrier.postgres("barrier");
+    try (Connection direct = database.getConnection()) {
+      barrier.createTable(direct);
+    }
+    demote(pool);
+    var call = new BranchRef(new TxId("a"), "pay", Phase.TRY, 1, epoch, log.now());
+    assertThat(barrier.execute(pool, call, connection -> new byte[0]))
+        .isInstanceOf(Verdict.Ok.class);
+  }
+
+  @Test
+  void the_log_is_not_read_from_a_server_that_may_lag() throws Exception {
+    PGSimpleDataSource database = Postgres.newDatabase();
+    var log =
+        opened.add(
+            JdbcTransactionLog.open(
+                JdbcLogConfig.builder(database)
+                    .createTables(true)
+                    .unavailableAfter(Duration.ZERO)
+                    .build()));
+    database.setOptions("-c default_transaction_read_only=on");
+    assertThatThrownBy(() -> log.read(new TxId("a"))).hasMessageContaining("the primary");
   }
 }

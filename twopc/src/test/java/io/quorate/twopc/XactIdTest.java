@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -86,6 +87,27 @@ class XactIdTest {
     try (EmbeddedPostgres server = MortalPostgres.start(directory, port)) {
       PostgresStore store = new PostgresStore(Postgres.database(server, "postgres"));
       assertThat(store.readBack(ours.encode())).isInstanceOf(Verdict.Ok.class);
+    }
+  }
+
+  @Test
+  void a_standby_at_the_same_address_says_nothing_and_is_another_server_once_promoted(
+      @TempDir Path directory) throws Exception {
+    XactId ours;
+    int port;
+    try (EmbeddedPostgres server = MortalPostgres.start(directory, 0);
+        Connection connection = Postgres.database(server, "postgres").getConnection()) {
+      port = server.getPort();
+      ours = number(connection).onDisk();
+      connection.commit();
+    }
+    Files.createFile(directory.resolve("standby.signal"));
+    try (EmbeddedPostgres server = MortalPostgres.start(directory, port)) {
+      DataSource database = Postgres.database(server, "postgres");
+      PostgresStore store = new PostgresStore(database);
+      assertThat(store.finish(BRANCH, true, ours.encode(), 2)).isInstanceOf(Verdict.Unknown.class);
+      Sql.execute(database, "select pg_promote()");
+      assertThat(store.finish(BRANCH, true, ours.encode(), 3)).isInstanceOf(Verdict.Conflict.class);
     }
   }
 }

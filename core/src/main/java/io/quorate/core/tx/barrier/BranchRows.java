@@ -2,7 +2,7 @@ package io.quorate.core.tx.barrier;
 
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
-import io.quorate.core.tx.internal.SqlFailures;
+import io.quorate.core.tx.sql.SqlFailures;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

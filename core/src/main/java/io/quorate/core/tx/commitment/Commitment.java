@@ -1,5 +1,6 @@
 package io.quorate.core.tx.commitment;
 
+import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /** Atomic commitment as a pure protocol; the package description has its states. */
@@ -314,7 +314,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
   }
 
   @Override
-  public Optional<Semaphore> slots(CommitmentState state, Call call) {
+  public Optional<CallLimit> slots(CommitmentState state, Call call) {
     BranchState branch = state.branch(call.ref().branch());
     return branch == null ? Optional.empty() : participants.slots(branch.plan().participant());
   }

@@ -1,10 +1,10 @@
 package io.quorate.core.tx.commitment;
 
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Verdict;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the participants that hold the branches of transactions. Safe for use by many threads. */
@@ -34,8 +34,8 @@ public interface Participants {
    */
   Verdict perform(BranchRef ref, BranchPlan branch, byte @Nullable [] held) throws Exception;
 
-  /** Bounds the calls to a participant: each takes a permit. */
-  default Optional<Semaphore> slots(String participant) {
+  /** Bounds the calls to a participant: each takes a slot. */
+  default Optional<CallLimit> slots(String participant) {
     return Optional.empty();
   }
 

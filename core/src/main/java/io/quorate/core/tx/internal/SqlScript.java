@@ -2,6 +2,7 @@ package io.quorate.core.tx.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.tx.sql.SqlFailures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,6 +1,5 @@
 /**
  * Code that the JDBC log and the barrier share; not for users. {@link
- * io.quorate.core.tx.internal.SqlFailures} classifies a driver's errors, {@link
  * io.quorate.core.tx.internal.SqlScript} runs a schema from the classpath.
  */
 @NullMarked

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.machine;
 
+import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
@@ -9,7 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
@@ -113,8 +113,8 @@ public interface TransactionProtocol<S> {
     return perform(state, call);
   }
 
-  /** Bounds the calls to a participant: each takes a permit, and its time limit begins then. */
-  default Optional<Semaphore> slots(S state, Call call) {
+  /** Bounds the calls to a participant: each takes a slot, and its time limit begins then. */
+  default Optional<CallLimit> slots(S state, Call call) {
     return Optional.empty();
   }
 

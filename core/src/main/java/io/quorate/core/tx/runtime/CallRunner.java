@@ -3,6 +3,7 @@ package io.quorate.core.tx.runtime;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.time.Timers;
+import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.TransactionProtocol;
@@ -10,7 +11,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -90,7 +90,7 @@ final class CallRunner {
       Consumer<Throwable> failed) {
     CallScope.Scope scope = observers.around(call.ref());
     try {
-      Optional<Semaphore> slots = protocol.slots(state, call);
+      Optional<CallLimit> slots = protocol.slots(state, call);
       if (slots.isPresent()) {
         slots.get().acquire();
       }
@@ -98,7 +98,7 @@ final class CallRunner {
         begins.run();
         return requireNonNull(protocol.perform(state, call, failed), "no verdict");
       } finally {
-        slots.ifPresent(Semaphore::release);
+        slots.ifPresent(CallLimit::release);
       }
     } catch (InterruptedException waiting) {
       Thread.currentThread().interrupt();

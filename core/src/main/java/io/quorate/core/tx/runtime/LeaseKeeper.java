@@ -1,8 +1,8 @@
 package io.quorate.core.tx.runtime;
 
+import io.quorate.core.time.BoundedWait;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Epoch;
-import io.quorate.core.tx.internal.BoundedWait;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.TransactionLog;

@@ -11,7 +11,7 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.BarrierGc;
 import io.quorate.core.tx.barrier.BarrierResult;
-import io.quorate.core.tx.internal.SqlFailures;
+import io.quorate.core.tx.sql.SqlFailures;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,9 +1,9 @@
 package io.quorate.core.tx.log.jdbc;
 
-import io.quorate.core.tx.internal.SqlFailures;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.IndeterminateException;
 import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.quorate.core.tx.log.jdbc;
 
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Ticker;
-import io.quorate.core.tx.internal.SqlFailures;
 import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

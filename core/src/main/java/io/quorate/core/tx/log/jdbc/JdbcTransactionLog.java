@@ -2,10 +2,9 @@ package io.quorate.core.tx.log.jdbc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.time.BoundedWait;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
-import io.quorate.core.tx.internal.BoundedWait;
-import io.quorate.core.tx.internal.SqlFailures;
 import io.quorate.core.tx.internal.SqlScript;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.FencedException;
@@ -18,6 +17,7 @@ import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
+import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

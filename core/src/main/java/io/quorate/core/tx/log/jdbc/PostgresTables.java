@@ -1,8 +1,8 @@
 package io.quorate.core.tx.log.jdbc;
 
 import io.quorate.core.tx.TxId;
-import io.quorate.core.tx.internal.SqlFailures;
 import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.sql.SqlFailures;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -1,7 +1,7 @@
 package io.quorate.core.tx.log.jdbc;
 
 import io.quorate.core.tx.TxId;
-import io.quorate.core.tx.internal.SqlFailures;
+import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-package io.quorate.core.tx.internal;
+package io.quorate.core.time;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

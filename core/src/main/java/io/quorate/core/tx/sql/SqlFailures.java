@@ -1,4 +1,4 @@
-package io.quorate.core.tx.internal;
+package io.quorate.core.tx.sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;
