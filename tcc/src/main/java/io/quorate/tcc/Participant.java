@@ -40,6 +40,11 @@ public final class Participant<I, R> {
   private final Optional<CallLimit> slots;
 
   Participant(
+      String name, Codec<I> input, Codec<R> answer, Terms terms, Backend backend, boolean asks) {
+    this(name, input, answer, terms, backend, asks, Optional.empty());
+  }
+
+  private Participant(
       String name,
       Codec<I> input,
       Codec<R> answer,

@@ -8,7 +8,6 @@ import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.commitment.Terms;
 import io.quorate.core.tx.remote.http.HttpParticipant;
-import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
@@ -30,8 +29,7 @@ public final class ParticipantKinds<I, R> {
   }
 
   private Participant<I, R> of(Backend backend, boolean asks) {
-    return new Participant<>(
-        name, input, answer, Terms.defaults(), backend, asks, Optional.empty());
+    return new Participant<>(name, input, answer, Terms.defaults(), backend, asks);
   }
 
   private Payloads<I, R> typed(Resource<I, R> resource) {
