@@ -43,7 +43,10 @@ final class Plot {
       case DDL_INSIDE -> tell(process, Order.MOVE_AND_CREATE_TABLE);
       case AUTOSAVE -> tell(process, Order.MOVE_WITHOUT_DEBIT);
       case SESSION_SHARED -> {
-        tell(process, Order.CHOOSE_TENANT).filter(TransferMain.COMMITTED::equals).orElseThrow();
+        Optional<String> told = tell(process, Order.CHOOSE_TENANT);
+        if (!told.equals(Optional.of(TransferMain.COMMITTED))) {
+          throw new IllegalStateException("choosing a tenant: " + told + " (expected: committed)");
+        }
         yield tell(process, Order.MOVE);
       }
       case BRANCH_ROLLED_BACK -> {
