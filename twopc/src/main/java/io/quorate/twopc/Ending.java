@@ -1,6 +1,5 @@
 package io.quorate.twopc;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.core.tx.Outcome;
@@ -118,7 +117,6 @@ final class Ending {
         () -> {
           CallScope.Scope scope = caller.enter();
           try {
-            limit(tx);
             return commitActive(tx);
           } finally {
             scope.close();
@@ -129,6 +127,7 @@ final class Ending {
         .thenCompose(Function.identity());
   }
 
+  /** Not where the runtime limits the calls: it costs a virtual thread a timer for each read. */
   private void limit(TwoPhaseTransaction tx) {
     for (EnlistedBranch part : tx.parts()) {
       EnlistedConnection pinned = part.branch().pinned();
@@ -155,15 +154,25 @@ final class Ending {
   }
 
   private CompletableFuture<Outcome<TxId>> commitActive(TwoPhaseTransaction tx) {
-    EnlistedBranch[] writers;
+    EnlistedBranch[] writers = {};
+    String refusal;
+    tx.beginChecks();
     try {
-      String refusal = refusal(tx);
-      if (refusal != null) {
-        return completedFuture(undo(tx, refusal));
+      refusal = refusal(tx);
+      if (refusal == null) {
+        writers = writers(tx.parts());
       }
-      writers = writers(tx.parts());
     } catch (SQLException | RuntimeException spoilt) {
-      return completedFuture(undo(tx, String.valueOf(spoilt.getMessage())));
+      refusal = String.valueOf(spoilt.getMessage());
+    }
+    if (!tx.endChecks()) {
+      refusal = "a database did not answer in time";
+    }
+    if (refusal != null || writers.length < 2) {
+      limit(tx);
+    }
+    if (refusal != null) {
+      return completedFuture(undo(tx, refusal));
     }
     if (writers.length == 0) {
       return completedFuture(ended(tx, new Outcome.Done<>(tx.id(), tx.id())));
@@ -173,6 +182,7 @@ final class Ending {
     }
     for (EnlistedBranch part : writers) {
       if (last != null && (branches.isLast(part.branch()) || last.canCarry(part, writers[0]))) {
+        limit(tx);
         return last.commit(this, tx, writers, part, config.answerWithin());
       }
     }
@@ -349,12 +359,13 @@ final class Ending {
       early = early && part.branch().evidence().length > 0;
     }
     if (here) {
+      limit(tx);
       return commitHere(tx, writers);
     }
     tx.keep(writers);
     List<BranchPlan> plans = new ArrayList<>(writers.length);
     for (EnlistedBranch part : writers) {
-      requireNonNull(part.branch().pinned()).unlimit(); // The runtime limits its own calls.
+
       plans.add(early ? Branches.toProve(part.branch()) : Branches.toPrepare(part.branch()));
     }
     if (!early) {

@@ -123,15 +123,6 @@ final class EnlistedConnection implements InvocationHandler {
     }
   }
 
-  /** Ends {@link #limit}, which costs a virtual thread a timer for each read. */
-  void unlimit() {
-    try {
-      session.undoCall("setNetworkTimeout");
-    } catch (SQLException closed) {
-      session.spoil();
-    }
-  }
-
   /** For the coordinator. */
   Connection connection() {
     return connection;
@@ -280,7 +271,7 @@ final class EnlistedConnection implements InvocationHandler {
 
   /** Reads a statement of the application, and refuses it if it would end the transaction. */
   SqlText read(String sql) throws SQLException {
-    SqlText text = new SqlText(sql, dialect);
+    SqlText text = SqlText.of(sql, dialect);
     if (onClose == null) {
       guard.admit(text);
     }

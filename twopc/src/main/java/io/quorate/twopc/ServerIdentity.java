@@ -1,12 +1,13 @@
 package io.quorate.twopc;
 
+import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Instant;
-import java.time.OffsetDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
@@ -16,7 +17,10 @@ import java.util.Optional;
  */
 final class ServerIdentity {
   /** SQL that is cheap enough for every transaction; see {@link #of}. */
-  static final String START = "pg_postmaster_start_time()";
+  static final String START = "timestamptz_send(pg_postmaster_start_time())";
+
+  /** From which PostgreSQL counts microseconds. */
+  private static final Instant ZERO = Instant.parse("2000-01-01T00:00:00Z");
 
   private static final String IDENTITY =
       "select "
@@ -29,7 +33,7 @@ final class ServerIdentity {
   private volatile Known known = new Known(Instant.MIN, "");
 
   static Instant start(ResultSet row, int column) throws SQLException {
-    return row.getObject(column, OffsetDateTime.class).toInstant();
+    return ZERO.plus(ByteBuffer.wrap(row.getBytes(column)).getLong(), ChronoUnit.MICROS);
   }
 
   /** The identity of the primary that has answered {@link #START} on this connection. */

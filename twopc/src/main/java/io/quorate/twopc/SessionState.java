@@ -125,14 +125,6 @@ final class SessionState {
     }
   }
 
-  /** Undoes the calls of one method now. */
-  void undoCall(String method) throws SQLException {
-    Undo undo = setters.remove(method);
-    if (undo != null) {
-      undo.run();
-    }
-  }
-
   private interface Setter<T> {
     void set(T value) throws SQLException;
   }

@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -53,11 +54,31 @@ final class SqlText {
   private static final Set<String> LOCK_MODES = words("update share no key");
   private static final Pattern SETTING = Pattern.compile("[a-z_][a-z0-9_.]*");
 
+  private record Recent(String sql, SqlText text) {}
+
+  private static final AtomicReferenceArray<@Nullable Recent> RECENT =
+      new AtomicReferenceArray<>(256);
+  private static final int RECENT_LENGTH_MAX = 4096;
+
   private final SqlDialect dialect;
   private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
   private final List<String> settings = new ArrayList<>();
   private final List<String> localSettings = new ArrayList<>();
   private @Nullable String ending;
+
+  /** Reads a text, unless it was read a short while ago. */
+  static SqlText of(String sql, SqlDialect dialect) {
+    if (sql.length() > RECENT_LENGTH_MAX) {
+      return new SqlText(sql, dialect);
+    }
+    int slot = Math.floorMod(sql.hashCode() + dialect.hashCode(), RECENT.length());
+    Recent recent = RECENT.get(slot);
+    if (recent == null || recent.text.dialect != dialect || !recent.sql.equals(sql)) {
+      recent = new Recent(sql, new SqlText(sql, dialect));
+      RECENT.set(slot, recent);
+    }
+    return recent.text;
+  }
 
   SqlText(String sql, SqlDialect dialect) {
     this.dialect = dialect;

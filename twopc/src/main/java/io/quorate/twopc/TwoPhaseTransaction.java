@@ -10,6 +10,7 @@ import io.quorate.core.tx.Verdict;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import javax.transaction.xa.XAException;
@@ -51,6 +52,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
 
   /** Whether the protocol has it and may still roll it back. */
   private volatile boolean cancellable;
+
+  /** Whether its databases are being asked what it has done; nothing is prepared meanwhile. */
+  private final AtomicBoolean checking = new AtomicBoolean();
 
   /** Whether its caller has stopped waiting. */
   private volatile boolean unattended;
@@ -264,6 +268,15 @@ public final class TwoPhaseTransaction implements AutoCloseable {
 
   void decided(boolean forward) {
     direction = forward ? Outcome.Direction.FORWARD : Outcome.Direction.BACKWARD;
+  }
+
+  void beginChecks() {
+    checking.set(true);
+  }
+
+  /** True for one of two: the thread that goes on to commit, or the one that gives up on it. */
+  boolean endChecks() {
+    return checking.getAndSet(false);
   }
 
   void markCancellable() {

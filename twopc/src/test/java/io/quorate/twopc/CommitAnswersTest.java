@@ -185,4 +185,24 @@ class CommitAnswersTest {
     assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
     assertThat(a.sent).endsWith("COMMIT");
   }
+
+  @Test
+  void silence_before_the_commit_does_not_keep_the_locks() throws Exception {
+    Banks banks = banks(Banks.CONFIG.withAnswerWithin(Duration.ofMillis(200)));
+    CompletableFuture<Boolean> asked = new CompletableFuture<>();
+    CompletableFuture<Boolean> goOn = new CompletableFuture<>();
+    a.watch(
+        sql -> {
+          if (sql.contains("pg_current_xact_id")) {
+            asked.complete(true);
+            goOn.join();
+          }
+        });
+    assertThat(withdraw(banks)).isInstanceOf(Outcome.Pending.class);
+    asked.get();
+    banks.sweep();
+    Sql.execute(a.real, "set lock_timeout = '20s'", "select 1 from account for update");
+    goOn.complete(true);
+    assertThat(banks.cents(a.real)).isEqualTo(100);
+  }
 }

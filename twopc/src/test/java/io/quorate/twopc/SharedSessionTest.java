@@ -171,11 +171,11 @@ class SharedSessionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"never", "always"})
-  void the_log_sets_nothing_for_other_clients_of_a_pooler(String autosave) throws Exception {
+  @CsvSource({"never,read committed", "never,serializable", "always,serializable"})
+  void the_log_sets_nothing_for_other_clients_of_a_pooler(String autosave, String isolation)
+      throws Exception {
     DataSource pool =
-        opened.add(
-            Pool.HIKARI.of(url(database("serializable"), true) + "&autosave=" + autosave, 3));
+        opened.add(Pool.HIKARI.of(url(database(isolation), true) + "&autosave=" + autosave, 3));
     List<String> before = Sql.texts(pool, SESSION);
     JdbcTransactionLog log = log(pool);
     log.append(log.acquire("ann", Duration.ofMinutes(1)), List.of(begin("a")));

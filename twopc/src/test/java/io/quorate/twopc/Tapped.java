@@ -62,6 +62,7 @@ final class Tapped {
         (method, arguments) -> {
           if (method.getName().equals("prepareStatement")) {
             sent.add((String) arguments[0]);
+            watcher.accept((String) arguments[0]);
           }
           if (method.getName().equals("commit")) {
             return send("COMMIT", connection, connection, method, arguments);

@@ -23,6 +23,12 @@ sealed interface LogTables permits PostgresTables, H2Tables {
    */
   boolean write(Connection connection, BatchPlan plan) throws SQLException;
 
+  /** The writer has got this connection and keeps it for many batches. */
+  default void opened(Connection connection) throws SQLException {}
+
+  /** The writer is about to give it back: as it was. */
+  default void closing(Connection connection) throws SQLException {}
+
   /** Whether each transaction chooses READ COMMITTED itself; otherwise the session is set to it. */
   default boolean setsIsolation() {
     return false;

@@ -33,7 +33,7 @@ final class PostgresTables implements LogTables {
         then set_config('synchronous_commit', 'on', true) else '' end\
       """;
 
-  /** Nothing is set for a session: behind a transaction pooler it would reach other clients. */
+  /** For one transaction: behind a pooler, what is set for a session reaches other clients. */
   private static final String READ_COMMITTED = "set transaction isolation level read committed;";
 
   /**
@@ -51,22 +51,23 @@ final class PostgresTables implements LogTables {
   private final String begin;
   private final String write;
 
+  /** Whether the writer's session has the settings, so that its batches need not repeat them. */
+  private boolean isSessionSet;
+
   PostgresTables(String shard, TableNames names) {
     this.shard = shard;
     // Settings come with the first row, at no round trip: they count from the next statement on.
     this.begin =
-        READ_COMMITTED
-            + PLANS
-            + """
-            with newest as (select number from %s where shard = ? for share)
-            select 0 as what, set_config('lock_timeout', '%s', true) || %s as name,
-              number, 0 as status, null as holder from newest
-            union all
-            select 1, tx, seq, status, null from %s where shard = ? and tx = any(?::text[])
-            union all
-            select 2, name, 0, 0, tx from %s where shard = ? and name = any(?::text[])
-            """
-                .formatted(names.epoch(), LOCK_TIMEOUT, SYNCHRONOUS, names.head(), names.lock());
+        """
+        with newest as (select number from %s where shard = ? for share)
+        select 0 as what, set_config('lock_timeout', '%s', true) || %s as name,
+          number, 0 as status, null as holder from newest
+        union all
+        select 1, tx, seq, status, null from %s where shard = ? and tx = any(?::text[])
+        union all
+        select 2, name, 0, 0, tx from %s where shard = ? and name = any(?::text[])
+        """
+            .formatted(names.epoch(), LOCK_TIMEOUT, SYNCHRONOUS, names.head(), names.lock());
     this.write =
         """
         with written as (
@@ -92,6 +93,45 @@ final class PostgresTables implements LogTables {
         select (select count(*) from moved), (select count(*) from taken)
         """
             .formatted(names.log(), names.head(), names.lock());
+  }
+
+  /** A pooler tells the driver another process id than the server's, because the server changes. */
+  @Override
+  public void opened(Connection connection) throws SQLException {
+    isSessionSet = false;
+    String sql =
+        """
+        select set_config('plan_cache_mode', 'force_generic_plan', false),
+          set_config('enable_seqscan', 'off', false)
+        where current_setting('transaction_isolation') = 'read committed' and pg_backend_pid() =
+        """;
+    connection.setAutoCommit(true); // A rollback of the batch must not take it back.
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(sql + processId(connection))) {
+      isSessionSet = row.next();
+    } finally {
+      connection.setAutoCommit(false);
+    }
+  }
+
+  /** As the driver knows it; 0 where it does not tell. */
+  private static int processId(Connection connection) {
+    try {
+      Class<?> driver = Class.forName("org.postgresql.PGConnection");
+      return (Integer) driver.getMethod("getBackendPID").invoke(connection.unwrap(driver));
+    } catch (ReflectiveOperationException | SQLException anotherDriver) {
+      return 0;
+    }
+  }
+
+  @Override
+  public void closing(Connection connection) throws SQLException {
+    if (isSessionSet) {
+      connection.setAutoCommit(true);
+      try (Statement statement = connection.createStatement()) {
+        statement.execute("reset plan_cache_mode; reset enable_seqscan");
+      }
+    }
   }
 
   @Override
@@ -134,7 +174,8 @@ final class PostgresTables implements LogTables {
     long epoch = -1;
     Map<TxId, BatchPlan.Stored> heads = new HashMap<>();
     Map<String, String> holders = new HashMap<>();
-    try (PreparedStatement select = connection.prepareStatement(begin)) {
+    try (PreparedStatement select =
+        connection.prepareStatement(isSessionSet ? begin : READ_COMMITTED + PLANS + begin)) {
       select.setString(1, shard);
       select.setString(2, shard);
       select.setArray(3, connection.createArrayOf("text", LogTables.ids(transactions)));

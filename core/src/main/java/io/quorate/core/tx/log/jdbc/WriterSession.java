@@ -126,6 +126,7 @@ final class WriterSession implements AutoCloseable {
     if (mine == null) {
       mine = database.borrow(Borrowed.Use.TRANSACTIONS);
       borrowed = mine;
+      tables.opened(mine.connection());
     }
     return mine.connection();
   }
@@ -146,6 +147,11 @@ final class WriterSession implements AutoCloseable {
       return;
     }
     borrowed = null;
-    mine.close();
+    try (mine) {
+      mine.connection().rollback();
+      tables.closing(mine.connection());
+    } catch (SQLException broken) {
+      // The data source detects a broken connection.
+    }
   }
 }
