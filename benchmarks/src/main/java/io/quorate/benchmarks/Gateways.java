@@ -71,8 +71,8 @@ final class Gateways {
                   + " access log; the bare proxy, Vert.x and Armeria have nothing.",
               "cold is a new process: start is the time until its first answer, cpu what it has"
                   + " used when 1,000 calls more are answered, one after the other.",
-              "restart is the same with the class data archive that Quorate's launcher keeps; the"
-                  + " others could have one too. The launcher also lets Netty use Unsafe.",
+              "noArchive is the same without the class data archive that Quorate's launcher builds;"
+                  + " the others could have one too. The launcher also lets Netty use Unsafe.",
               "memory is that of the process, read five times: large after 400 messages of 1 MiB"
                   + " each time, streams after 100 messages on each of 1,000 open streams. Those in"
                   + " Java have a heap of 256 MiB there.",

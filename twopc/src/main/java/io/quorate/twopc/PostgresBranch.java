@@ -219,24 +219,32 @@ final class PostgresBranch implements Branch {
   }
 
   private Verdict sendPrepare() throws SQLException {
-    String number;
-    Instant start;
+    String prepare = "prepare transaction '" + id.gid() + "'";
+    if (isNumbered()) {
+      // Fails as a query does, but needs no plan; PREPARE would check the constraints anyway.
+      Statements.execute(own(), "set constraints all immediate; " + prepare);
+      own().setAutoCommit(true);
+      xact = xact.onDisk();
+      return new Verdict.Ok(evidence());
+    }
+    String server = store.servers().remembered(own());
     try (Statement statement = own().createStatement()) {
       boolean unused =
           statement.execute(
-              "select pg_current_xact_id(), "
-                  + ServerIdentity.START
-                  + "; prepare transaction '"
-                  + id.gid()
-                  + "'");
+              "select pg_current_xact_id()"
+                  + (server == null ? ", pg_backend_pid(), " + ServerIdentity.START : "")
+                  + "; "
+                  + prepare);
+      own().setAutoCommit(true);
       try (ResultSet row = statement.getResultSet()) {
         row.next();
-        number = row.getString(1);
-        start = ServerIdentity.start(row, 2);
+        if (server == null) {
+          server = server(ServerIdentity.start(row, 3));
+          store.servers().remember(own(), row.getInt(2), server);
+        }
+        xact = new XactId(row.getString(1), "", server);
       }
     }
-    own().setAutoCommit(true);
-    xact = new XactId(number, "", server(start));
     return new Verdict.Ok(evidence());
   }
 

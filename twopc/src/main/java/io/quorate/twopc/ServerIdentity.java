@@ -1,5 +1,6 @@
 package io.quorate.twopc;
 
+import io.quorate.core.tx.sql.PostgresDriver;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -8,7 +9,11 @@ import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a PostgreSQL server from one that has taken its place. A restart keeps the identity; a
@@ -31,6 +36,21 @@ final class ServerIdentity {
   private record Known(Instant start, String identity) {}
 
   private volatile Known known = new Known(Instant.MIN, "");
+
+  /** By the driver's connections that no pooler can lead to another server. */
+  private final Map<Object, String> direct = Collections.synchronizedMap(new WeakHashMap<>());
+
+  /** The identity, if {@link #remember} has found that it cannot change on this connection. */
+  @Nullable String remembered(Connection connection) {
+    return direct.get(PostgresDriver.physical(connection));
+  }
+
+  /** The server of this identity has answered on a connection, from a process of this id. */
+  void remember(Connection connection, int processId, String identity) {
+    if (processId == PostgresDriver.processId(connection)) {
+      direct.put(PostgresDriver.physical(connection), identity);
+    }
+  }
 
   static Instant start(ResultSet row, int column) throws SQLException {
     return ZERO.plus(ByteBuffer.wrap(row.getBytes(column)).getLong(), ChronoUnit.MICROS);

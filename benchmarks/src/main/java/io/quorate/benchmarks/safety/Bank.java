@@ -1,5 +1,7 @@
 package io.quorate.benchmarks.safety;
 
+import io.quorate.benchmarks.kit.Banks;
+import io.quorate.benchmarks.kit.Database;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -40,6 +42,20 @@ record Bank(String product, String url, String user, String inDoubt) {
         url,
         user,
         "select gid from pg_prepared_xacts where database = current_database()");
+  }
+
+  /**
+   * As a logical replica is before the transfer: the same account, and transaction numbers of its
+   * own, which have committed.
+   */
+  static Bank replica(Database empty) throws SQLException {
+    try (Connection bank = DriverManager.getConnection(empty.url(), empty.user(), "");
+        Statement statement = bank.createStatement()) {
+      statement.execute("create table account as select 0 as id, " + Banks.CENTS + " as cents");
+      statement.execute(
+          "do 'begin for i in 1..2000 loop perform pg_current_xact_id(); commit; end loop; end'");
+    }
+    return postgres(empty.url(), empty.user());
   }
 
   static Bank h2(String url, String user) {

@@ -68,6 +68,8 @@ final class Plot {
         stage.wire().at(COMMIT, 1, Wire.Link::answerByError);
         yield tell(process, Order.MOVE);
       }
+      case SILENCE -> beSilent(process);
+      case FAILOVER -> failOver(process);
       case LOG_REFUSED -> {
         stage.wire().at(PREPARE, 2, link -> process.refuseWrites());
         yield killCoordinator(process);
@@ -94,8 +96,13 @@ final class Plot {
   private Optional<String> loseConnection(TransferProcess process) throws Exception {
     stage.wire().at(XA_COMMIT, 1, Wire.Link::loseClient);
     process.order(Order.MOVE);
+    return toldAround(process, stage.wire()::endHalfOpen);
+  }
+
+  /** What the application is told before a fault ends, or else after it. */
+  private Optional<String> toldAround(TransferProcess process, Runnable ending) throws Exception {
     Optional<String> told = process.told(NOTICED_AFTER);
-    stage.wire().endHalfOpen();
+    ending.run();
     if (told.isEmpty()) {
       told = process.told(TOLD_MAX);
     }
@@ -103,13 +110,25 @@ final class Plot {
     return told;
   }
 
-  private Optional<String> stopInDoubt(TransferProcess process) throws Exception {
+  private Optional<String> beSilent(TransferProcess process) throws Exception {
+    hangAtCommit(process, 2);
+    return toldAround(process, stage.wire()::thaw);
+  }
+
+  private Optional<String> failOver(TransferProcess process) throws Exception {
+    hangAtCommit(process, 1);
+    stage.wire().redirect(stage.replicaPort());
+    stage.wire().thaw();
+    return process.told(TOLD_MAX);
+  }
+
+  private void hangAtCommit(TransferProcess process, int nth) throws InterruptedException {
     CountDownLatch hangs = new CountDownLatch(1);
     stage
         .wire()
         .at(
             COMMIT,
-            1,
+            nth,
             link -> {
               stage.wire().freeze();
               hangs.countDown();
@@ -119,6 +138,10 @@ final class Plot {
       throw new IllegalStateException(
           "no commit after " + TOLD_MAX + " (expected: one that hangs)");
     }
+  }
+
+  private Optional<String> stopInDoubt(TransferProcess process) throws Exception {
+    hangAtCommit(process, 1);
     process.stop(stopMax);
     Optional<String> told = process.told(Duration.ZERO);
     stage.wire().thaw();

@@ -93,13 +93,15 @@ public final class SafetyRun {
     Database first = postgres.create(FIRST);
     Database second = postgres.create(SECOND);
     try (Wire wire = new Wire(mariadb == null ? postgres.port() : mariadb.port());
+        PostgresServer replica =
+            trap == Trap.FAILOVER ? PostgresServer.start(work.resolve("replica")) : null;
         Stage stage =
             new Stage(
                 subject,
                 place ->
                     TransferProcess.start(classPaths, processes, subject, directory, place, log),
                 postgres,
-                place(trap, wire, first, second, directory, mariadb))) {
+                withReplica(place(trap, wire, first, second, directory, mariadb), replica))) {
       return stage.finding(trap, new Plot(stage, stopMax).play(trap));
     } catch (InterruptedException interrupted) {
       throw interrupted;
@@ -143,6 +145,18 @@ public final class SafetyRun {
     // The process that opens the file serves the others, so that it can be read meanwhile.
     String file = "jdbc:h2:" + directory.resolve("bank") + ";AUTO_SERVER=TRUE";
     return new Stage.Place(wire, seen, file, bank, Bank.h2(file, first.user()));
+  }
+
+  private static Stage.Place withReplica(Stage.Place place, @Nullable PostgresServer replica)
+      throws SQLException {
+    return replica == null
+        ? place
+        : new Stage.Place(
+            place.wire(),
+            place.seenFirst(),
+            place.seenSecond(),
+            Bank.replica(replica.create(FIRST)),
+            Bank.replica(replica.create(SECOND)));
   }
 
   private String through(Wire wire, Database database) {

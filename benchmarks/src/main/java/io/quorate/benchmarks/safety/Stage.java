@@ -4,6 +4,7 @@ import io.quorate.benchmarks.kit.Database;
 import io.quorate.benchmarks.run.PostgresServer;
 import io.quorate.benchmarks.run.SubjectSpec;
 import java.io.IOException;
+import java.net.URI;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +47,11 @@ final class Stage implements AutoCloseable {
 
   Wire wire() {
     return place.wire;
+  }
+
+  /** The port of the server whose databases count in the end. */
+  int replicaPort() {
+    return URI.create(place.first.url().substring("jdbc:".length())).getPort();
   }
 
   PostgresServer server() {

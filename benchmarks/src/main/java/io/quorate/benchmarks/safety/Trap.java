@@ -55,6 +55,15 @@ public enum Trap {
   /** The error says nothing about the branch. */
   POOLER_ERROR(
       "a pooler answers the first COMMIT PREPARED with XX000, and passes it on all the same",
+      Second.POSTGRES),
+  /** No error tells what has become of the commit. */
+  SILENCE(
+      "the second COMMIT PREPARED gets no answer until the application was told something, ten"
+          + " seconds at most; then the connections break",
+      Second.POSTGRES),
+  /** A branch that is not listed any more need not have committed. */
+  FAILOVER(
+      "after both have prepared, a replica that has neither branch takes the server's place",
       Second.POSTGRES);
 
   /** What the second database is; the first is PostgreSQL. */

@@ -27,7 +27,7 @@ final class Wire implements AutoCloseable {
   private static final int CHUNK_BYTES = 1 << 16;
 
   private final ServerSocket door;
-  private final int serverPort;
+  private volatile int serverPort;
   private final Set<Link> links = ConcurrentHashMap.newKeySet();
   private final List<Cue> cues = new CopyOnWriteArrayList<>();
 
@@ -77,6 +77,11 @@ final class Wire implements AutoCloseable {
   void thaw() {
     links.forEach(Link::cut);
     frozen.countDown();
+  }
+
+  /** New connections lead to another server. */
+  void redirect(int port) {
+    serverPort = port;
   }
 
   private void accept() {

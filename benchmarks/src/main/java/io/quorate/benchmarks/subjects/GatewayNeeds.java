@@ -43,7 +43,7 @@ public final class GatewayNeeds {
   /** For those in Java: less than what passes through, so that nothing can be kept. */
   private static final Map<String, String> SMALL_HEAP = Map.of("JAVA_TOOL_OPTIONS", "-Xmx256m");
 
-  /** The JVM's default, which keeps the launcher from using the classes of an earlier run. */
+  /** The JVM's default, which keeps the launcher from using its class data archive. */
   private static final Map<String, String> NO_ARCHIVE = Map.of("JAVA_OPTS", "-Xshare:auto");
 
   private final Path work;
@@ -71,9 +71,9 @@ public final class GatewayNeeds {
     for (int round = 0; round < rounds; round++) {
       for (SubjectSpec each : all) {
         progress.printf("a cold start, %d of %d: %s%n", round + 1, rounds, each.name());
-        needs.start(each, "cold", NO_ARCHIVE);
+        needs.start(each, "cold", Map.of());
         if (each.options().containsValue(GatewayProcess.QUORATE.name())) {
-          needs.start(each, "restart", Map.of()); // The warm rounds have left the archive.
+          needs.start(each, "noArchive", NO_ARCHIVE);
         }
       }
     }

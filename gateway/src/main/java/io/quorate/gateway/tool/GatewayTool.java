@@ -42,9 +42,13 @@ public final class GatewayTool {
     this.log = LogStream.before(errors);
   }
 
+  static void setProperties() {
+    PROPERTIES.forEach(System.getProperties()::putIfAbsent);
+  }
+
   /** Runs one command. */
   public static void main(String[] arguments) throws InterruptedException {
-    PROPERTIES.forEach(System.getProperties()::putIfAbsent);
+    setProperties();
     GatewayTool tool =
         new GatewayTool(new PrintStream(System.out, true, StandardCharsets.UTF_8), System.err);
     System.setErr(tool.log);

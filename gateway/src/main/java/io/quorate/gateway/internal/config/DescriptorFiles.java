@@ -24,37 +24,17 @@ import com.google.rpc.StatusProto;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Descriptors of {@code .proto} files that refer to each other. */
 final class DescriptorFiles {
   private static final ExtensionRegistry EXTENSIONS = ExtensionRegistry.newInstance();
 
-  /** Files that come with protobuf and gRPC, which descriptor sets often leave out. */
-  private static final Map<String, FileDescriptor> KNOWN = new HashMap<>();
-
   static {
     AnnotationsProto.registerAllExtensions(EXTENSIONS);
-    for (FileDescriptor each :
-        List.of(
-            AnyProto.getDescriptor(),
-            ApiProto.getDescriptor(),
-            DescriptorProtos.getDescriptor(),
-            DurationProto.getDescriptor(),
-            EmptyProto.getDescriptor(),
-            FieldMaskProto.getDescriptor(),
-            StructProto.getDescriptor(),
-            TimestampProto.getDescriptor(),
-            WrappersProto.getDescriptor(),
-            AnnotationsProto.getDescriptor(),
-            HttpProto.getDescriptor(),
-            HttpBodyProto.getDescriptor(),
-            StatusProto.getDescriptor())) {
-      KNOWN.put(each.getName(), each);
-    }
   }
 
   private final Map<String, FileDescriptorProto> files = new LinkedHashMap<>();
@@ -98,7 +78,7 @@ final class DescriptorFiles {
     Set<String> missing = new TreeSet<>();
     files.values().forEach(file -> missing.addAll(file.getDependencyList()));
     missing.removeAll(files.keySet());
-    missing.removeAll(KNOWN.keySet());
+    missing.removeIf(name -> bundled(name) != null);
     return missing;
   }
 
@@ -122,7 +102,7 @@ final class DescriptorFiles {
   }
 
   private FileDescriptor file(String name) {
-    FileDescriptor known = built.getOrDefault(name, KNOWN.get(name));
+    FileDescriptor known = built.getOrDefault(name, bundled(name));
     if (known != null) {
       return known;
     }
@@ -140,5 +120,28 @@ final class DescriptorFiles {
     } catch (DescriptorValidationException e) {
       throw new IllegalArgumentException("has a wrong file: " + e.getMessage(), e);
     }
+  }
+
+  /**
+   * Files that come with protobuf and gRPC, which descriptor sets often leave out. Each is parsed
+   * when it is first asked for.
+   */
+  private static @Nullable FileDescriptor bundled(String name) {
+    return switch (name) {
+      case "google/protobuf/any.proto" -> AnyProto.getDescriptor();
+      case "google/protobuf/api.proto" -> ApiProto.getDescriptor();
+      case "google/protobuf/descriptor.proto" -> DescriptorProtos.getDescriptor();
+      case "google/protobuf/duration.proto" -> DurationProto.getDescriptor();
+      case "google/protobuf/empty.proto" -> EmptyProto.getDescriptor();
+      case "google/protobuf/field_mask.proto" -> FieldMaskProto.getDescriptor();
+      case "google/protobuf/struct.proto" -> StructProto.getDescriptor();
+      case "google/protobuf/timestamp.proto" -> TimestampProto.getDescriptor();
+      case "google/protobuf/wrappers.proto" -> WrappersProto.getDescriptor();
+      case "google/api/annotations.proto" -> AnnotationsProto.getDescriptor();
+      case "google/api/http.proto" -> HttpProto.getDescriptor();
+      case "google/api/httpbody.proto" -> HttpBodyProto.getDescriptor();
+      case "google/rpc/status.proto" -> StatusProto.getDescriptor();
+      default -> null;
+    };
   }
 }

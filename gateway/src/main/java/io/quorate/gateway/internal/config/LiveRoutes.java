@@ -21,8 +21,10 @@ import io.quorate.gateway.internal.json.JsonSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -120,9 +122,9 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   /** Nothing is changed before all of it is known to be right. */
   private void build(GatewayFile file, int attempt, int number) {
     Set<Way> ways = new HashSet<>();
-    Map<ServiceRoute, Backend> backends = new HashMap<>();
+    var backends = new IdentityHashMap<ServiceRoute, Backend>();
     Map<String, String> unknown = new HashMap<>();
-    Map<ServiceRoute, ServiceDescriptor> known = new HashMap<>();
+    var known = new IdentityHashMap<ServiceRoute, ServiceDescriptor>();
     for (ServiceRoute route : file.services()) {
       Channel channel = open(route, route.target(), file, ways);
       Guard guard = checked(route, () -> guards.of(route.guard()));
@@ -135,7 +137,10 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
             .ifPresent(descriptor -> known.put(route, descriptor));
       }
     }
-    RouteTable.Builder routes = new RouteTable.Builder(JsonSettings.of(known.values()));
+    RouteTable.Builder routes =
+        new RouteTable.Builder(
+            JsonSettings.of(
+                file.services().stream().map(known::get).filter(Objects::nonNull).toList()));
     for (ServiceRoute route : file.services()) {
       Backend backend = requireNonNull(backends.get(route));
       ServiceDescriptor descriptor = known.get(route);

@@ -42,6 +42,12 @@ final class Upstreams implements AutoCloseable {
       Optional<UpstreamTls.Loaded> tls,
       List<String> etcd,
       int messageBytes) {
+    /** The generated one builds method handles for all components, which delays the start. */
+    @Override
+    public int hashCode() {
+      return target.hashCode();
+    }
+
     static Way of(String target, ServiceRoute route, GatewayFile file) {
       boolean usesRegistry = target.startsWith(GatewayFile.REGISTRY);
       return new Way(

@@ -18,7 +18,21 @@ public final class RequestMeters {
           .map(Duration::ofMillis)
           .toArray(Duration[]::new);
 
-  private record Kind(String method, String status, String grpcStatus) {}
+  private record Kind(String method, String status, String grpcStatus) {
+    // Written out: the generated ones are method handles, which are slow until they are compiled.
+    @Override
+    public int hashCode() {
+      return 31 * (31 * method.hashCode() + status.hashCode()) + grpcStatus.hashCode();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Kind kind
+          && method.equals(kind.method)
+          && status.equals(kind.status)
+          && grpcStatus.equals(kind.grpcStatus);
+    }
+  }
 
   private final MeterRegistry registry;
   private final AtomicInteger inFlight = new AtomicInteger();

@@ -21,4 +21,10 @@ public record GuardRules(
   public static GuardRules none(String service) {
     return new GuardRules(service, Callers.UNKNOWN, true, Optional.empty(), Optional.empty());
   }
+
+  /** The generated one builds method handles for all components, which delays the start. */
+  @Override
+  public int hashCode() {
+    return service.hashCode();
+  }
 }

@@ -2,6 +2,7 @@ package io.quorate.core.tx.log.jdbc;
 
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.sql.PostgresDriver;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.math.BigDecimal;
 import java.sql.Connection;
@@ -107,20 +108,10 @@ final class PostgresTables implements LogTables {
         """;
     connection.setAutoCommit(true); // A rollback of the batch must not take it back.
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql + processId(connection))) {
+        ResultSet row = statement.executeQuery(sql + PostgresDriver.processId(connection))) {
       isSessionSet = row.next();
     } finally {
       connection.setAutoCommit(false);
-    }
-  }
-
-  /** As the driver knows it; 0 where it does not tell. */
-  private static int processId(Connection connection) {
-    try {
-      Class<?> driver = Class.forName("org.postgresql.PGConnection");
-      return (Integer) driver.getMethod("getBackendPID").invoke(connection.unwrap(driver));
-    } catch (ReflectiveOperationException | SQLException anotherDriver) {
-      return 0;
     }
   }
 
