@@ -1,7 +1,7 @@
 package io.quorate.registry;
 
 import io.opentelemetry.api.common.AttributeKey;
-import java.util.Optional;
+import io.quorate.core.telemetry.ScopeVersion;
 
 /** What metrics and spans say besides their names. */
 final class RegistryAttributes {
@@ -15,7 +15,6 @@ final class RegistryAttributes {
 
   /** The version of this library. */
   static String version() {
-    return Optional.ofNullable(RegistryAttributes.class.getPackage().getImplementationVersion())
-        .orElse("unknown");
+    return ScopeVersion.of(RegistryAttributes.class);
   }
 }

@@ -8,9 +8,9 @@ import io.opentelemetry.api.metrics.DoubleHistogram;
 import io.opentelemetry.api.metrics.LongCounter;
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.metrics.ObservableLongMeasurement;
+import io.quorate.core.telemetry.ScopeVersion;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Metrics of a policy for OpenTelemetry. */
@@ -37,9 +37,7 @@ final class OpenTelemetryReports implements CallReports {
     Meter meter =
         telemetry
             .meterBuilder(SCOPE)
-            .setInstrumentationVersion(
-                Objects.requireNonNullElse(
-                    OpenTelemetryReports.class.getPackage().getImplementationVersion(), "unknown"))
+            .setInstrumentationVersion(ScopeVersion.of(OpenTelemetryReports.class))
             .build();
     duration = histogram(meter, "attempt.duration", "Attempts that have ended");
     refusals = counter(meter, "refusals", "{call}", "Calls that were not made");

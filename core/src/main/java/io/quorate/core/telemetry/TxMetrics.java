@@ -89,9 +89,17 @@ final class TxMetrics {
     }
   }
 
-  void answered(@Nullable ProtocolId protocol, BranchRef ref, String verdict, long nanos) {
-    callDuration.record(
-        seconds(nanos), of(protocol, ref).put(TxAttributes.VERDICT, verdict).build());
+  void answered(
+      @Nullable ProtocolId protocol,
+      BranchRef ref,
+      String verdict,
+      @Nullable String errorType,
+      long nanos) {
+    AttributesBuilder attributes = of(protocol, ref).put(TxAttributes.VERDICT, verdict);
+    if (errorType != null) {
+      attributes.put(TxAttributes.ERROR_TYPE, errorType);
+    }
+    callDuration.record(seconds(nanos), attributes.build());
   }
 
   void retried(@Nullable ProtocolId protocol, BranchRef ref) {

@@ -29,6 +29,8 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,9 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
 
   private static final String SCOPE = "io.quorate.core";
 
+  private static final Pattern CLASS_NAME =
+      Pattern.compile("([a-z][\\w.]{0,200}\\.[A-Z][\\w$]{0,200})(:|$)");
+
   private final Tracer tracer;
   private final Meter meter;
   private final TxMetrics metrics;
@@ -61,8 +66,9 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
 
   private TxTelemetry(
       OpenTelemetry openTelemetry, Ticker ticker, Function<TxId, SpanContext> origins) {
-    this.tracer = openTelemetry.getTracer(SCOPE);
-    this.meter = openTelemetry.getMeter(SCOPE);
+    String version = ScopeVersion.of(TxTelemetry.class);
+    this.tracer = openTelemetry.tracerBuilder(SCOPE).setInstrumentationVersion(version).build();
+    this.meter = openTelemetry.meterBuilder(SCOPE).setInstrumentationVersion(version).build();
     this.metrics = new TxMetrics(meter);
     this.ticker = ticker;
     this.origins = origins;
@@ -215,14 +221,30 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
           case Verdict.Conflict conflict -> failed(call.span(), "conflict", conflict.fact());
           case Verdict.Unknown unknown -> failed(call.span(), "unknown", unknown.cause());
         };
+    String errorType = errorType(answered.verdict());
+    if (errorType != null) {
+      call.span().setAttribute(TxAttributes.ERROR_TYPE, errorType);
+    }
     metrics.answered(
-        stretch.protocol(), answered.ref(), verdict, ticker.nanos() - call.startedNanos());
+        stretch.protocol(),
+        answered.ref(),
+        verdict,
+        errorType,
+        ticker.nanos() - call.startedNanos());
     call.span().setAttribute(TxAttributes.VERDICT, verdict);
     call.span().end();
   }
 
+  /** A verdict has an exception as its text, which begins with the name of the class. */
+  private static @Nullable String errorType(Verdict verdict) {
+    if (verdict instanceof Verdict.Unknown(String cause)) {
+      Matcher thrown = CLASS_NAME.matcher(cause);
+      return thrown.lookingAt() ? thrown.group(1) : "unknown";
+    }
+    return verdict instanceof Verdict.Conflict ? "conflict" : null;
+  }
+
   private static String failed(Span span, String verdict, String why) {
-    span.setAttribute(TxAttributes.ERROR_TYPE, verdict);
     span.setStatus(StatusCode.ERROR, why);
     return verdict;
   }

@@ -36,7 +36,7 @@
  *     abandoned}</td></tr>
  * <tr><td>{@code quorate.tx.force}</td><td>metrics of the log</td><td>{@code forced} or {@code
  *     lazy}</td></tr>
- * <tr><td>{@code error.type}</td><td>spans, metrics of the log</td><td>as in the semantic
+ * <tr><td>{@code error.type}</td><td>spans, calls, the log</td><td>as in the semantic
  *     conventions: the verdict {@code unknown} or {@code conflict}, {@code parked}, or the
  *     exception's class</td></tr>
  * </table>

@@ -1,5 +1,6 @@
 package io.quorate.gateway.internal.http;
 
+import io.quorate.core.tls.KeyPairs;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +10,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -42,32 +42,13 @@ public record Identity(List<X509Certificate> chain, PrivateKey key) {
           KeyFactory.getInstance(certified.getAlgorithm())
               .generatePrivate(
                   new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1))));
-      requirePair(secret, certified);
+      KeyPairs.requirePair(secret, certified);
       return new Identity(chain, secret);
     } catch (IOException e) {
       throw new IllegalArgumentException(key + ": cannot be read (expected: a PEM file)", e);
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException(
           key + ": another key (expected: that of " + certificates + ")", e);
-    }
-  }
-
-  private static void requirePair(PrivateKey secret, PublicKey certified)
-      throws GeneralSecurityException {
-    Signature signature =
-        Signature.getInstance(
-            switch (certified.getAlgorithm()) {
-              case "RSA", "RSASSA-PSS" -> "SHA256withRSA";
-              case "EC" -> "SHA256withECDSA";
-              default -> certified.getAlgorithm();
-            });
-    signature.initSign(secret);
-    signature.update(certified.getEncoded());
-    byte[] signed = signature.sign();
-    signature.initVerify(certified);
-    signature.update(certified.getEncoded());
-    if (!signature.verify(signed)) {
-      throw new GeneralSecurityException("the signature does not verify");
     }
   }
 

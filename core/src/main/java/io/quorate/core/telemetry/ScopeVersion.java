@@ -1,0 +1,13 @@
+package io.quorate.core.telemetry;
+
+import java.util.Objects;
+
+/** The version of a module's instrumentation scope. */
+public final class ScopeVersion {
+  private ScopeVersion() {}
+
+  /** That of the jar which holds a class; {@code unknown} outside of a jar. */
+  public static String of(Class<?> type) {
+    return Objects.requireNonNullElse(type.getPackage().getImplementationVersion(), "unknown");
+  }
+}
