@@ -109,6 +109,9 @@ final class Run {
     chaos.begin();
     world.runUntil(plan.faultyNanos());
     rest();
+    if (plan.faults() == null && world.found().isEmpty()) {
+      new SingleFaults(world, network, nodes, electionNanos).run(!plan.hasRealStores());
+    }
     judgeHistory();
     return new SimulationReport(
         plan.seed(),

@@ -134,15 +134,18 @@ public final class RaftNode {
         && refused.why() == Refusal.NOT_LEADER
         && refused.leader() != 0
         && refused.leader() != self) {
-      return transport
-          .call(group, refused.leader(), command.slice())
-          .handle(
-              (answer, failure) -> {
-                if (failure == null) {
-                  return Answers.result(answer);
-                }
-                throw Forwarded.outcome(refused, failure);
-              });
+      Supplier<CompletableFuture<byte[]>> call =
+          () ->
+              transport
+                  .call(group, refused.leader(), command.slice())
+                  .handle(
+                      (answer, failure) -> {
+                        if (failure == null) {
+                          return Answers.result(answer);
+                        }
+                        throw Forwarded.outcome(refused, failure);
+                      });
+      return telemetry == null ? call.get() : telemetry.forward(refused.leader(), call);
     }
     return CompletableFuture.failedFuture(cause);
   }
@@ -249,6 +252,20 @@ public final class RaftNode {
   public CompletableFuture<Status> status() {
     CompletableFuture<Status> result = new CompletableFuture<>();
     runner.run(replica -> result.complete(replica.status()));
+    return result;
+  }
+
+  /** The status, and what may be wrong with this node. */
+  public CompletableFuture<Diagnostics> diagnostics() {
+    CompletableFuture<Diagnostics> result = new CompletableFuture<>();
+    runner.run(
+        replica ->
+            result.complete(
+                new Diagnostics(
+                    replica.status(),
+                    replica.stopped(),
+                    Duration.ofNanos(replica.diskWaitNanos()),
+                    runner.silences())));
     return result;
   }
 }

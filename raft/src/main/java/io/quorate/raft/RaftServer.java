@@ -6,14 +6,12 @@ import io.quorate.core.time.Ticker;
 import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.FileSystemDisk;
 import io.quorate.core.wal.WalRuntime;
-import io.quorate.raft.core.Message;
 import io.quorate.raft.core.Role;
-import io.quorate.raft.core.StartMessage;
 import io.quorate.raft.internal.GroupRunner;
 import io.quorate.raft.internal.Lane;
+import io.quorate.raft.internal.SnapshotExecutor;
 import io.quorate.raft.internal.telemetry.GroupTelemetry;
 import io.quorate.raft.internal.telemetry.ServerTelemetry;
-import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.replica.Lanes;
 import io.quorate.raft.replica.Replica;
@@ -23,26 +21,27 @@ import io.quorate.raft.storage.RaftStore;
 import io.quorate.raft.storage.RaftStoreConfig;
 import io.quorate.raft.storage.StoredReplica;
 import io.quorate.raft.telemetry.RaftTelemetry;
-import io.quorate.raft.transport.Receiver;
-import io.quorate.raft.transport.SnapshotSink;
 import io.quorate.raft.transport.Transport;
 import io.quorate.raft.transport.TransportException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,14 +60,18 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threads.</b> All methods may be called by any thread; those that open and close block.
  *
  * <p><b>Closing</b> transfers the leadership of all groups that this node leads, waits at most
- * {@link ServerConfig#handoverPatience} for that, and then makes the log durable.
+ * {@link ServerConfig#handoverPatience} for that, and then makes the log durable. State machines
+ * and snapshots that are being written get 5 s to end. Then they are interrupted and left behind,
+ * and can change no file.
  */
 public final class RaftServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
 
-  /** A group that was joined. */
-  private record Joined(
-      RaftNode node, GroupRunner runner, StoredReplica stored, Lane apply, Replica replica) {}
+  /** How long state machines and their snapshots may take to end, all together. */
+  private static final Duration MACHINE_PATIENCE = Duration.ofSeconds(5);
+
+  /** More than one, so that a large snapshot does not hold up those of all other groups. */
+  static final int SNAPSHOT_WRITERS = 2;
 
   private final ServerConfig config;
   private final Transport transport;
@@ -76,10 +79,20 @@ public final class RaftServer implements AutoCloseable {
   private final RaftStoreConfig storage;
   private final @Nullable ServerTelemetry telemetry;
   private final Ticker ticker = Ticker.system();
-  private final Map<Integer, Joined> groups = new ConcurrentHashMap<>();
+  private final Map<Integer, JoinedGroup> groups = new ConcurrentHashMap<>();
+  private final GroupStores stores;
+  private final LogCleaner cleaner;
+  private final Semaphore snapshotSlots = new Semaphore(SNAPSHOT_WRITERS, true);
+
+  /** Held while a group is joined or dropped. */
+  private final ReentrantLock lifecycle = new ReentrantLock();
+
   private final Lane loop;
   private final Lane slow;
   private final AtomicBoolean closed = new AtomicBoolean();
+
+  /** Whether the groups that stop now were told to; used on the loop only. */
+  private boolean isStopping;
 
   private RaftServer(
       ServerConfig config,
@@ -90,22 +103,25 @@ public final class RaftServer implements AutoCloseable {
     this.storage = storage;
     this.config = config;
     this.telemetry = telemetry;
-    this.transport = telemetry == null ? transport : telemetry.begin(transport);
+    this.transport = telemetry == null ? transport : telemetry.begin(transport, store);
     this.store = store;
+    stores = new GroupStores(store, config.directory());
     slow = Lane.plain("quorate-raft-slow-" + config.node(), this::failed);
+    cleaner = new LogCleaner(store, stores, groups, storage.wal().segmentBytes(), slow);
     loop =
         Lane.pulsing(
             "quorate-raft-" + config.node(),
             ticker,
             config.tickInterval().toNanos(),
             this::tick,
-            () -> groups.values().forEach(joined -> joined.runner.endTurn()),
+            () -> groups.values().forEach(joined -> joined.runner().endTurn()),
             this::failed,
             transport.sender());
   }
 
   private void tick() {
-    groups.values().forEach(joined -> joined.runner.tick());
+    groups.values().forEach(joined -> joined.runner().tick());
+    cleaner.tick();
     if (telemetry != null) {
       telemetry.tick();
     }
@@ -146,8 +162,9 @@ public final class RaftServer implements AutoCloseable {
     RaftServer server = new RaftServer(config, transport, storage, store, telemetry);
     try {
       claim(log, transport, config.node());
+      store.dropping().forEach(server.stores::drop);
       server.transport.admit(storage.wal().recordBytesMax());
-      server.transport.start(server.new Inbox());
+      server.transport.start(new GroupReceiver(server.groups, server.loop));
     } catch (RuntimeException e) {
       server.close();
       throw e;
@@ -203,19 +220,28 @@ public final class RaftServer implements AutoCloseable {
           "replica: commandBytesMax %d (expected: <= %d, what a record of the log holds)"
               .formatted(replica.commandBytesMax(), largest));
     }
+    lifecycle.lock();
+    try {
+      requireOpen();
+      // Commands of one turn are written together, and entries are sent together.
+      return joinNow(replica.messageBytesWithin(largest), members, machine);
+    } finally {
+      lifecycle.unlock();
+    }
+  }
+
+  private void requireOpen() {
     if (closed.get()) {
       throw new IllegalStateException("server: closed (expected: open)");
     }
+  }
+
+  private RaftNode joinNow(ReplicaConfig replica, Membership members, StateMachine machine) {
     int group = replica.group();
     if (groups.containsKey(group)) {
       throw new IllegalStateException("group: %d is open (expected: once)".formatted(group));
     }
-    StoredReplica stored =
-        StoredReplica.open(
-            store,
-            group,
-            SnapshotMark.beginning(members),
-            config.directory().resolve("snapshots-" + group));
+    StoredReplica stored = stores.take(group, members);
     Lane apply =
         Lane.plain("quorate-raft-apply-%d-%d".formatted(config.node(), group), this::failed);
     GroupRunner runner =
@@ -225,11 +251,14 @@ public final class RaftServer implements AutoCloseable {
         new RaftNode(group, config.node(), config.forwarding(), runner, transport, watching);
     Lanes lanes = new Lanes(runner.lane(), apply, slow);
     CompletableFuture<Replica> started = new CompletableFuture<>();
-    // Commands of one turn are written together, and entries are sent together.
-    ReplicaConfig fitting = replica.messageBytesWithin(largest);
-    loop.execute(() -> start(fitting, stored, machine, lanes, runner, watching, started));
+    loop.execute(() -> start(replica, stored, machine, lanes, runner, watching, started));
     try {
-      groups.put(group, new Joined(node, runner, stored, apply, started.join()));
+      var snapshots =
+          new SnapshotExecutor(
+              "quorate-raft-snapshot-" + config.node() + "-" + group, snapshotSlots);
+      started.join().writeSnapshotsOn(snapshots);
+      groups.put(
+          group, new JoinedGroup(replica, node, runner, stored, apply, snapshots, started.join()));
     } catch (CompletionException failed) {
       apply.close();
       throw failed;
@@ -271,8 +300,77 @@ public final class RaftServer implements AutoCloseable {
 
   /** The node of a group; null if the group was not joined. */
   public @Nullable RaftNode node(int group) {
-    Joined joined = groups.get(group);
-    return joined == null ? null : joined.node;
+    JoinedGroup joined = groups.get(group);
+    return joined == null ? null : joined.node();
+  }
+
+  /**
+   * Stops this server's node in a group, joined or not, and deletes its entries, votes and
+   * snapshots. Other nodes are not told: to a group that goes on with this node as a member, it has
+   * lost its disk. A crash leaves all of the group or nothing; its id may be joined again.
+   *
+   * @return false if the directory has no such group
+   * @throws IllegalStateException if the server is closed
+   */
+  public boolean drop(int group) {
+    lifecycle.lock();
+    try {
+      requireOpen();
+      if (!store.groups().contains(group) && !store.dropping().contains(group)) {
+        return false;
+      }
+      JoinedGroup joined = groups.get(group);
+      if (joined != null) {
+        handOver(List.of(joined));
+        groups.remove(group);
+        stop(List.of(joined), "dropped");
+        release(List.of(joined));
+      }
+      if (telemetry != null) {
+        telemetry.drop(group);
+      }
+      stores.drop(group);
+      cleaner.afterDrop();
+      LOG.info("raft.group.dropped node={} group={}", config.node(), group);
+      return true;
+    } finally {
+      lifecycle.unlock();
+    }
+  }
+
+  /** The ids of the groups in its directory, joined or not. */
+  public Set<Integer> groups() {
+    return store.groups();
+  }
+
+  /** The nodes of the groups that are joined. */
+  public List<RaftNode> nodes() {
+    return groups.values().stream().map(JoinedGroup::node).toList();
+  }
+
+  /** Whether {@link #close} was called. */
+  public boolean isClosed() {
+    return closed.get();
+  }
+
+  /** What it was opened with. */
+  public ServerConfig config() {
+    return config;
+  }
+
+  /** The directory of a group's snapshots. */
+  public Path snapshotDirectory(int group) {
+    return GroupStores.snapshots(config.directory(), group);
+  }
+
+  /** Whether the log takes commands. */
+  public boolean hasRoom() {
+    return store.hasRoom();
+  }
+
+  /** How many bytes are free on the log's disk; -1 if it does not tell. */
+  public long freeBytes() {
+    return store.freeBytes();
   }
 
   /** The number of fsyncs of the log since the server was opened. */
@@ -281,8 +379,9 @@ public final class RaftServer implements AutoCloseable {
   }
 
   private void stopped(int group, Throwable why) {
-    if (!closed.get()) {
-      LOG.error("raft.stopped node={} group={} cause={}", config.node(), group, why.toString());
+    if (!closed.get() && !isStopping) {
+      LOG.error(
+          "raft.stopped node={} group={} cause={}", config.node(), group, why.toString(), why);
     }
   }
 
@@ -296,11 +395,18 @@ public final class RaftServer implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    handOver();
+    List<JoinedGroup> all;
+    lifecycle.lock(); // No group is joined or dropped after this.
+    try {
+      all = List.copyOf(groups.values());
+    } finally {
+      lifecycle.unlock();
+    }
+    handOver(all);
     transport.close();
-    stopAll();
+    stop(all, "closed");
     loop.close();
-    groups.values().forEach(joined -> joined.apply.close());
+    release(all);
     slow.close();
     if (telemetry != null) {
       telemetry.close();
@@ -308,11 +414,11 @@ public final class RaftServer implements AutoCloseable {
     store.close();
   }
 
-  private void handOver() {
+  private void handOver(List<JoinedGroup> leaving) {
     List<CompletableFuture<Void>> transfers = new ArrayList<>();
-    for (Joined joined : groups.values()) {
-      if (joined.runner.role().role() == Role.LEADER) {
-        transfers.add(joined.node.transferLeadership(0));
+    for (JoinedGroup joined : leaving) {
+      if (joined.runner().role().role() == Role.LEADER) {
+        transfers.add(joined.node().transferLeadership(0));
       }
     }
     try {
@@ -326,125 +432,27 @@ public final class RaftServer implements AutoCloseable {
     }
   }
 
-  private void stopAll() {
-    CountDownLatch stopped = new CountDownLatch(1);
-    loop.execute(
-        () -> {
-          groups
-              .values()
-              .forEach(joined -> joined.replica.stop(new IllegalStateException("closed")));
-          stopped.countDown();
-        });
-    boolean interrupted = false;
-    for (; ; ) {
-      try {
-        stopped.await();
-        break;
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+  private void stop(List<JoinedGroup> leaving, String why) {
+    CompletableFuture.runAsync(
+            () -> {
+              isStopping = true;
+              leaving.forEach(joined -> joined.replica().stop(new IllegalStateException(why)));
+              isStopping = false;
+            },
+            loop)
+        .join();
   }
 
-  /** Passes what the transport receives to the groups. */
-  private final class Inbox implements Receiver {
-
-    @Override
-    public boolean receive(int group, long from, Message message) {
-      Joined joined = groups.get(group);
-      return joined == null || joined.runner.receive(from, message);
-    }
-
-    @Override
-    public void receiveTogether(Runnable passing) {
-      loop.lend(passing);
-    }
-
-    @Override
-    public void receiveStart(int group, long from, StartMessage message) {
-      Joined joined = groups.get(group);
-      if (joined != null) {
-        joined.runner.run(replica -> replica.receive(from, message));
+  private void release(List<JoinedGroup> stopped) {
+    long deadline = ticker.nanos() + MACHINE_PATIENCE.toNanos();
+    for (JoinedGroup joined : stopped) {
+      if (!joined.release(() -> deadline - ticker.nanos())) {
+        LOG.warn(
+            "raft.machine.abandoned node={} group={} waited={}",
+            config.node(),
+            joined.node().group(),
+            MACHINE_PATIENCE);
       }
     }
-
-    @Override
-    public void unreachable(int group, long node) {
-      Joined joined = groups.get(group);
-      if (joined != null) {
-        joined.runner.run(replica -> replica.unreachable(node));
-      }
-    }
-
-    @Override
-    public SnapshotSink snapshot(int group, long from, Message.InstallSnapshot install) {
-      Joined joined = groups.get(group);
-      if (joined == null) {
-        return new NoSuchGroup(group);
-      }
-      return new Installing(joined, from, install, joined.stored.incoming(install));
-    }
-
-    @Override
-    public CompletableFuture<ByteBuffer> answer(int group, long from, ByteBuffer question) {
-      Joined joined = groups.get(group);
-      return joined == null
-          ? CompletableFuture.failedFuture(
-              new TransportException(false, "group %d is not on this node".formatted(group), null))
-          : joined.node.answer(question);
-    }
-  }
-
-  /** Stores a snapshot from the leader, then passes its message to the replica. */
-  private record Installing(
-      Joined joined, long from, Message.InstallSnapshot install, SnapshotSink sink)
-      implements SnapshotSink {
-    @Override
-    public long resumeAt() throws IOException {
-      return sink.resumeAt();
-    }
-
-    @Override
-    public void write(ByteBuffer bytes, long offset) throws IOException {
-      sink.write(bytes, offset);
-    }
-
-    @Override
-    public void complete() throws IOException {
-      sink.complete();
-      joined.runner.run(replica -> replica.receive(from, install));
-    }
-
-    @Override
-    public void abort() {
-      sink.abort();
-    }
-  }
-
-  private record NoSuchGroup(int group) implements SnapshotSink {
-    private IOException none() {
-      return new IOException("group %d is not on this node".formatted(group));
-    }
-
-    @Override
-    public long resumeAt() throws IOException {
-      throw none();
-    }
-
-    @Override
-    public void write(ByteBuffer bytes, long offset) throws IOException {
-      throw none();
-    }
-
-    @Override
-    public void complete() throws IOException {
-      throw none();
-    }
-
-    @Override
-    public void abort() {}
   }
 }

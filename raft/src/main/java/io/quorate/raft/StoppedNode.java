@@ -42,7 +42,7 @@ final class StoppedNode {
               store,
               group,
               SnapshotMark.beginning(Membership.NONE),
-              directory.resolve("snapshots-" + group));
+              GroupStores.snapshots(directory, group));
       Semaphore changes = new Semaphore(0);
       replica.listen(changes::release);
       long last = change.write(replica);

@@ -11,6 +11,7 @@ import io.quorate.raft.core.CoreConfig;
 import io.quorate.raft.core.Refusal;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.membership.MembershipChange;
+import io.quorate.raft.operator.OperatorService;
 import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.session.SessionClient;
 import io.quorate.raft.session.SessionMachine;
@@ -92,10 +93,10 @@ final class QuickStartTest {
   // #region three-processes
   static RaftServer start(
       long self, PeerAddress here, Map<Long, PeerAddress> nodes, Path directory) {
-    GrpcTransportConfig transport =
-        GrpcTransportConfig.builder("counters", self, here).peers(nodes).build();
-    RaftServer server =
-        RaftServer.open(ServerConfig.of(self, directory), new GrpcTransport(transport));
+    GrpcTransport transport =
+        new GrpcTransport(GrpcTransportConfig.builder("counters", self, here).peers(nodes).build());
+    RaftServer server = RaftServer.open(ServerConfig.of(self, directory), transport);
+    OperatorService.start(server, transport);
     CoreConfig core = CoreConfig.defaults(self);
     server.join(ReplicaConfig.of(core, 0), Membership.of(1, 2, 3), new Counter());
     return server;

@@ -121,9 +121,14 @@ class RaftTelemetryTest {
       RaftNode follower = group.follower();
       Group.until("a known leader", () -> follower.role().leader() == leader.self());
       Span caller = within(follower, Group.bytes("b"), true);
-      assertThat(exported.spans()).hasSize(2);
+      assertThat(exported.spans()).hasSize(3);
       SpanData there = exported.spans().get(0);
-      SpanData here = exported.spans().get(1);
+      SpanData call = exported.spans().get(1);
+      SpanData here = exported.spans().get(2);
+      assertThat(call.getKind()).isEqualTo(SpanKind.CLIENT);
+      assertThat(call.getParentSpanId()).isEqualTo(here.getSpanId());
+      assertThat(call.getAttributes().asMap()).isEqualTo(here.getAttributes().asMap());
+      assertThat(call.getInstrumentationScopeInfo().getVersion()).isNotEmpty();
       assertThat(here.getParentSpanId()).isEqualTo(caller.getSpanContext().getSpanId());
       assertThat(here.getAttributes().asMap())
           .isEqualTo(
@@ -132,7 +137,7 @@ class RaftTelemetryTest {
                   .build()
                   .asMap());
       assertThat(there.getKind()).isEqualTo(SpanKind.SERVER);
-      assertThat(there.getParentSpanId()).isEqualTo(here.getSpanId());
+      assertThat(there.getParentSpanId()).isEqualTo(call.getSpanId());
       assertThat(there.getTraceId()).isEqualTo(caller.getSpanContext().getTraceId());
       assertThat(there.getAttributes().asMap()).isEqualTo(done(leader).asMap());
       assertThat(exported.value("quorate.raft.proposals", done(follower)))

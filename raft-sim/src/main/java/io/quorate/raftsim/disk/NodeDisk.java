@@ -54,6 +54,14 @@ public interface NodeDisk {
   }
 
   /**
+   * Drops the group while the node is down. The real store keeps its log file, which must not bring
+   * the group back.
+   */
+  default void drop() {
+    wipe();
+  }
+
+  /**
    * Simulates a power failure: writes that are not durable are lost, all of them or those from some
    * point on.
    */

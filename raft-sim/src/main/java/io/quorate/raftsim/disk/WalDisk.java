@@ -1,5 +1,6 @@
 package io.quorate.raftsim.disk;
 
+import io.quorate.core.wal.Room;
 import io.quorate.core.wal.WalConfig;
 import io.quorate.core.wal.WalException;
 import io.quorate.core.wal.WalRuntime;
@@ -40,6 +41,7 @@ public final class WalDisk implements NodeDisk {
               .freeBytesMin(0),
           2 << 10);
   private static final int CHUNK_BYTES = 256;
+  private static final int REWRITE_EVERY = 200;
   private static final long IDLE_NANOS = 20_000_000;
 
   private final World world;
@@ -151,6 +153,20 @@ public final class WalDisk implements NodeDisk {
     RaftStore open = store;
     if (open != null && mine == opens) {
       open.pump();
+      if (habits.slowForce() > 0 && random.nextInt(REWRITE_EVERY) == 0) {
+        rewrite(open);
+      }
+    }
+  }
+
+  /** As beside a busy group. */
+  private void rewrite(RaftStore open) {
+    try {
+      open.rewrite(0, Room.NORMAL);
+      open.reclaim();
+      world.note("rewrite", open.position(), 0, 0);
+    } catch (StorageException e) {
+      world.note("rewrite failed", 0, 0, 0);
     }
   }
 
@@ -206,6 +222,21 @@ public final class WalDisk implements NodeDisk {
   @Override
   public void wipe() {
     replace(new SimDisk(), new SimDisk());
+  }
+
+  /** Wipes a disk that is full or damaged: a new group there would begin in doubt. */
+  @Override
+  public void drop() {
+    boolean isIntact;
+    log.plan(operation -> Fault.NONE);
+    try (RaftStore open =
+        RaftStore.open(log, CONFIG, WalRuntime.inline(world::nowNanos, random.nextLong()))) {
+      open.drop(0, () -> {});
+      isIntact = open.recovery().lost().isEmpty();
+    } catch (StorageException | WalException noRoom) {
+      isIntact = false;
+    }
+    replace(isIntact ? log : new SimDisk(), new SimDisk());
   }
 
   private void replace(SimDisk newLog, SimDisk newSnapshots) {

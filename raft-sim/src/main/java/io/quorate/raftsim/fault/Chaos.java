@@ -34,6 +34,7 @@ public final class Chaos {
   private final long electionNanos;
   private final Tolerance tolerance;
   private final Operators operators;
+  private final Counts counts;
   private boolean over;
 
   /**
@@ -55,6 +56,7 @@ public final class Chaos {
     this.faults = faults;
     this.electionNanos = electionNanos;
     this.tolerance = tolerance;
+    this.counts = counts;
     operators = new Operators(world, nodes, tolerance, counts);
   }
 
@@ -77,6 +79,12 @@ public final class Chaos {
     again("crash", faults.crashes(), random -> pick(random).crash());
     again("pause", faults.pauses(), this::pause);
     again("stall", faults.stalls(), this::stall);
+    again(
+        "slow snapshot",
+        faults.stalls(),
+        random ->
+            network.holdSnapshots(
+                world.nowNanos() + 2 * howLong(random), () -> counts.fault("slow-snapshot")));
     again("fill", faults.fills(), this::fill);
     again("churn", faults.churn(), this::churn);
     again("transfer", faults.transfers(), this::transfer);
@@ -193,6 +201,7 @@ public final class Chaos {
   private void fill(SplittableRandom random) {
     SimNode node = pick(random);
     node.disk().full(true);
+    counts.fault("full");
     world.note("full", node.id(), 0, 0);
     world.after(3 * howLong(random), () -> node.disk().full(false));
   }

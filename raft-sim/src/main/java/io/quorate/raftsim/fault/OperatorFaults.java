@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
  * @param removals a member is removed
  * @param compactions a node writes a snapshot and compacts its log
  * @param reuses the id of a removed member is given to a new node, which joins
- * @param wipes a node's disk is emptied
+ * @param wipes a node's disk is emptied, or its group dropped
  * @param restores a node's disk is replaced by an older copy
  * @param swaps two nodes' disks change places
  * @param absents a voter is added that is never started

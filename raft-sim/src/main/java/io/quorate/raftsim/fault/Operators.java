@@ -125,8 +125,13 @@ final class Operators {
     if (tolerance.allowsReplacement(node, after, node.id())) {
       node.crash();
       tolerance.replaced(node, after);
-      node.storage().wipe();
-      strikes("wipe", node.id(), 0);
+      if (random.nextBoolean()) {
+        node.storage().wipe();
+        strikes("wipe", node.id(), 0);
+      } else {
+        node.storage().drop();
+        strikes("drop", node.id(), 0);
+      }
     }
   }
 

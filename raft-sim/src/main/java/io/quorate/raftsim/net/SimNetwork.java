@@ -23,6 +23,8 @@ public final class SimNetwork {
   private final Links links = new Links();
   private NetworkHabits habits;
   private long sent;
+  private long snapshotsHeldUntil;
+  private Runnable onHeld = () -> {};
 
   /** A network without nodes. */
   public SimNetwork(World world, NetworkHabits habits) {
@@ -44,6 +46,15 @@ public final class SimNetwork {
   /** Replaces the faults and delays. */
   public void behave(NetworkHabits other) {
     habits = other;
+  }
+
+  /**
+   * Snapshots that begin to travel before a time make no progress until then; {@code held} is told
+   * of each.
+   */
+  public void holdSnapshots(long untilNanos, Runnable held) {
+    snapshotsHeldUntil = untilNanos;
+    onHeld = held;
   }
 
   /** Adds a node. */
@@ -120,7 +131,11 @@ public final class SimNetwork {
       long from, long to, Message.InstallSnapshot install, SnapshotBytes bytes) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     Endpoint target = endpoints.get(to);
-    world.after(delay(), () -> new Transfer(from, to, install, bytes, done).begin(target));
+    long held = Math.max(0, snapshotsHeldUntil - world.nowNanos());
+    if (held > 0) {
+      onHeld.run();
+    }
+    world.after(held + delay(), () -> new Transfer(from, to, install, bytes, done).begin(target));
     return done;
   }
 

@@ -79,6 +79,12 @@ public final class Storage {
     become(empty());
   }
 
+  /** Drops the group; the next start joins it anew. */
+  public void drop() {
+    disk.drop();
+    become(empty());
+  }
+
   /** Deletes the contents, for a new node that will join a group whose members it does not know. */
   public void renew() {
     beginning = SnapshotMark.beginning(Membership.NONE);

@@ -6,6 +6,7 @@ import io.quorate.raftsim.soak.link.LinkState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
@@ -27,6 +28,8 @@ final class Nemesis {
   private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
 
   private static final int LOOK_MILLIS = 5;
+  private static final int ORDINARY_EVERY = 4;
+  private static final int CHUNK_PAUSE_MILLIS = 1_000;
 
   /**
    * The longest pause between a recovery and the next fault, in which logs grow and snapshots are
@@ -48,6 +51,7 @@ final class Nemesis {
   private final long began;
   private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
   private int doubts;
+  private int struck;
 
   /** Never counted down; used to wait with a time-out. */
   private final CountDownLatch never = new CountDownLatch(1);
@@ -117,7 +121,47 @@ final class Nemesis {
       }
       targets.clear();
       rest(random.nextInt(CALM_MILLIS_MAX));
+      if (recovered && plan instanceof FaultPlan && ++struck % ORDINARY_EVERY == 0) {
+        recovered = ordinaryFault(struck / ORDINARY_EVERY);
+      }
     }
+  }
+
+  /**
+   * The faults of ordinary operation, in turn. They strike alone, because the group must go on
+   * during them.
+   */
+  private boolean ordinaryFault(int turn) throws IOException, InterruptedException {
+    switch (turn % 3) {
+      case 1 -> {
+        List<Long> leader = targets.leader();
+        tell("full disk of " + leader);
+        command(leader, "full true");
+        command(leader, "neighbour"); // Uses up what the log has set aside.
+      }
+      case 2 -> {
+        List<Long> behind = targets.some(1);
+        tell("slow snapshots for " + behind);
+        command(group.numbers(), "snapshots " + CHUNK_PAUSE_MILLIS);
+        group.kill(behind);
+        rest(CALM_MILLIS_MAX);
+        group.start(behind);
+      }
+      default -> {
+        tell("dropped groups on " + group.numbers());
+        command(group.numbers(), "neighbour");
+      }
+    }
+    rest(2 * CALM_MILLIS_MAX);
+    boolean goesOn = awaitProgress("  not healed; something new done after %d ms");
+    command(group.numbers(), "full false");
+    command(group.numbers(), "snapshots 0");
+    targets.clear();
+    return goesOn;
+  }
+
+  private void command(Collection<Long> nodes, String line) {
+    nodes.forEach(node -> group.node(node).tell(line));
   }
 
   private void rest(long millis) throws InterruptedException {

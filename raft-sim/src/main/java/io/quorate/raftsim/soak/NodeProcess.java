@@ -194,7 +194,8 @@ final class NodeProcess {
     tell("peers " + SoakNode.words(links.peers(node)));
   }
 
-  private void tell(String line) {
+  /** Gives it a command of {@link SoakNode}. */
+  void tell(String line) {
     Child told = child;
     if (told != null) {
       try {

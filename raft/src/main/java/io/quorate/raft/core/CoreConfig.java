@@ -111,6 +111,14 @@ public record CoreConfig(
     return new Builder(self).build();
   }
 
+  /**
+   * How many bytes of entries a leader keeps behind a snapshot by which a follower catches up: four
+   * times {@link #retainBytesMax}, and at least 1 GiB.
+   */
+  public long catchUpBytesMax() {
+    return Math.max(1L << 30, 4 * Math.min(retainBytesMax, Long.MAX_VALUE / 4));
+  }
+
   /** The same with another {@link #messageBytesMax}. */
   public CoreConfig messageBytesMax(long value) {
     return new CoreConfig(

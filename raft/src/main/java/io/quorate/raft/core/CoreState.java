@@ -11,6 +11,11 @@ import java.util.random.RandomGenerator;
  * writes.
  */
 final class CoreState {
+  /**
+   * The priority of a node without room on its disk; to an earlier release it is just the lowest.
+   */
+  static final int NO_ROOM = Integer.MIN_VALUE;
+
   final CoreConfig config;
   final long self;
   final LogIndex log;
@@ -51,6 +56,9 @@ final class CoreState {
 
   /** Whether entries that were acknowledged may be missing. */
   boolean inDoubt;
+
+  /** Whether the disk takes commands. */
+  boolean hasRoom = true;
 
   /** Whether the disk has failed. */
   boolean failed;
@@ -93,6 +101,10 @@ final class CoreState {
     return electionNanos;
   }
 
+  int priority() {
+    return hasRoom ? Math.max(config.priority(), NO_ROOM + 1) : NO_ROOM;
+  }
+
   /** Whether this node may become leader. */
   boolean mayLead() {
     return !inDoubt && !failed && isWanted() && !isStalled();
@@ -116,7 +128,7 @@ final class CoreState {
   }
 
   void restartElectionClock() {
-    long patience = config.priority() < nextPriority ? electionNanos : 0;
+    long patience = priority() < nextPriority ? electionNanos : 0;
     electionDeadline = now + electionNanos + patience + random.nextLong(electionNanos);
   }
 

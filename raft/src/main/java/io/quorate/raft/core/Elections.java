@@ -34,7 +34,7 @@ final class Elections {
   /** Starts a pre-vote. */
   void preCampaign() {
     // Voters of higher priority have had their extra time, and may be down: do not wait again.
-    state.nextPriority = state.config.priority();
+    state.nextPriority = state.priority();
     if (!state.mayLead() || starts.isOutdated()) {
       state.restartElectionClock();
       return;

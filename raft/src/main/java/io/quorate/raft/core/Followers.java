@@ -1,8 +1,11 @@
 package io.quorate.raft.core;
 
 import io.quorate.raft.progress.Progress;
+import io.quorate.raft.quorum.Ballots.Ballot;
 import io.quorate.raft.quorum.JointQuorum;
 import io.quorate.raft.quorum.NodeIds;
+import io.quorate.raft.quorum.VoteResult;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The progress of all other members, in the order of their ids. */
@@ -155,7 +158,11 @@ final class Followers {
 
   /** The active voter with the highest match index; null if no voter is active. */
   @Nullable Progress best() {
-    NodeIds voters = state.log.membership().voters();
+    return best(state.log.membership().voters());
+  }
+
+  /** The same among these voters. */
+  @Nullable Progress best(NodeIds voters) {
     Progress best = null;
     for (Progress each : progress) {
       if (voters.contains(each.node())
@@ -185,5 +192,30 @@ final class Followers {
       }
     }
     return highest;
+  }
+
+  /** Whether a member has said that its disk is full. */
+  boolean isFull(long node) {
+    Progress of = of(node);
+    return of == null ? !state.hasRoom : of.priority() == CoreState.NO_ROOM;
+  }
+
+  /** Whether a member is known to take commands now. */
+  boolean takesCommands(long node) {
+    return isActive(node) && round(node) > 0 && !isFull(node);
+  }
+
+  /** Whether full disks keep commands from being committed. */
+  boolean lackRoom() {
+    for (Progress each : progress) {
+      if (each.priority() == CoreState.NO_ROOM) {
+        return !isQuorum(node -> isActive(node) && !isFull(node));
+      }
+    }
+    return false;
+  }
+
+  boolean isQuorum(LongPredicate members) {
+    return quorum().vote(node -> members.test(node) ? Ballot.YES : Ballot.NO) == VoteResult.WON;
   }
 }

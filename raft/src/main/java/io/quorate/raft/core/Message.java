@@ -110,7 +110,7 @@ public sealed interface Message {
   /**
    * The answer to a {@link Heartbeat}, with its round.
    *
-   * @param priority the follower's
+   * @param priority the follower's; {@link Integer#MIN_VALUE} while its disk is full
    */
   record HeartbeatAck(long term, long round, int priority) implements Message {}
 

@@ -2,8 +2,6 @@ package io.quorate.raft.core;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.raft.log.LogIndex;
-import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.progress.Progress;
 import java.util.ArrayList;
@@ -39,11 +37,11 @@ import org.jspecify.annotations.Nullable;
 public final class RaftCore {
   private final CoreState state;
   private final Elections elections;
-  private final Following following;
+  private final Follower following;
   private final Reads reads;
   private final StartExchange starts;
   private final Gate gate;
-  private @Nullable Leading leading;
+  private @Nullable Leader leading;
 
   /**
    * Starts a node, as a follower.
@@ -60,7 +58,7 @@ public final class RaftCore {
     starts = new StartExchange(state, restored.starts());
     gate = new Gate(starts);
     elections = new Elections(state, starts);
-    following = new Following(state, starts);
+    following = new Follower(state, starts);
     reads = new Reads(state);
   }
 
@@ -107,7 +105,7 @@ public final class RaftCore {
           out.refused(Refusal.NOT_LEADER);
         }
       }
-      case Input.SnapshotTaken taken -> snapshotTaken(taken.mark());
+      case Input.SnapshotTaken taken -> Compaction.snapshotTaken(state, leading, taken.mark());
       case Input.SnapshotSent sent -> {
         if (leading != null) {
           leading.onSnapshotSent(sent.to(), sent.delivered());
@@ -244,7 +242,7 @@ public final class RaftCore {
     state.become(Role.LEADER, state.term, state.vote, state.self);
     state.heardNanos = state.now;
     reads.startOver();
-    leading = new Leading(state, reads, starts);
+    leading = new Leader(state, reads, starts);
   }
 
   private void receive(long from, Message message) {
@@ -282,8 +280,7 @@ public final class RaftCore {
       case Message.Heartbeat heartbeat -> {
         state.nextPriority = heartbeat.priority();
         hear(from);
-        state.send(
-            from, new Message.HeartbeatAck(state.term, heartbeat.round(), state.config.priority()));
+        state.send(from, new Message.HeartbeatAck(state.term, heartbeat.round(), state.priority()));
         following.tellOfStart(from);
         starts.tellOfLoss(from, heartbeat.round());
       }
@@ -372,24 +369,20 @@ public final class RaftCore {
     }
   }
 
-  /**
-   * Compacts the log up to the snapshot, but keeps its last entries, and more of them for a
-   * follower that still needs them.
-   */
-  private void snapshotTaken(SnapshotMark mark) {
-    if (mark.index() <= state.snapshot.index() || mark.index() > state.applyIndex) {
-      return;
-    }
-    state.snapshot = mark;
-    LogIndex log = state.log;
-    long retain = state.config.retainBytesMax();
-    long tail = log.firstOfTail(retain / 8) - 1;
-    long wanted = Math.min(tail, settledIndex());
-    long gone = Math.min(mark.index(), Math.max(wanted, log.firstOfTail(retain) - 1));
-    long before = log.baseIndex();
-    if (log.compactTo(gone) > before) {
-      state.out.compact(log.baseIndex());
-    }
+  /** Compacts entries that would be retained, as far as a snapshot covers them. */
+  public void compact(long index, long nowNanos, Effects out) {
+    begin(nowNanos, out);
+    Compaction.upTo(state, leading, index);
+  }
+
+  /** Says whether the disk takes commands. A node without room lets others lead. */
+  public void room(boolean hasRoom) {
+    state.hasRoom = hasRoom;
+  }
+
+  /** For how long the oldest write has not been durable. */
+  public long diskWaitNanos() {
+    return state.now - state.writes.oldestSince(state.now);
   }
 
   /** The last entry that no active follower lacks; for others than the leader, the last one. */

@@ -12,8 +12,11 @@ import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.replica.Proposal;
 import io.quorate.raft.replica.ReadTask;
 import io.quorate.raft.replica.Replica;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -47,6 +50,11 @@ public final class GroupRunner {
 
   /** Used by the loop only. */
   private final Gathering gathering = new Gathering();
+
+  /** When the last message of each node came; used by the loop only. */
+  private final Map<Long, long[]> heardNanos = new HashMap<>();
+
+  private long tickNanos;
 
   /** Whether proposals wait for a batch to end; used by the loop only. */
   private boolean gathers;
@@ -88,6 +96,7 @@ public final class GroupRunner {
   /** Sets the replica; on the loop. */
   public void start(Replica itsReplica) {
     replica = itsReplica;
+    tickNanos = ticker.nanos();
     stirred = true;
   }
 
@@ -183,6 +192,7 @@ public final class GroupRunner {
         .execute(
             () -> {
               inboxBytes.addAndGet(-bytes);
+              heardNanos.computeIfAbsent(from, first -> new long[1])[0] = tickNanos;
               replica().receive(from, message);
             });
     return true;
@@ -208,10 +218,18 @@ public final class GroupRunner {
     lane().execute(() -> task.accept(replica()));
   }
 
+  /** For how long each node has sent nothing that has sent anything; on the loop. */
+  public Map<Long, Duration> silences() {
+    Map<Long, Duration> silences = new HashMap<>();
+    heardNanos.forEach((node, at) -> silences.put(node, Duration.ofNanos(tickNanos - at[0])));
+    return silences;
+  }
+
   /** A tick; on the loop. */
   public void tick() {
     if (replica != null) {
       stirred = true;
+      tickNanos = ticker.nanos();
       replica.tick();
     }
   }

@@ -264,21 +264,20 @@ public final class Lane implements Executor, AutoCloseable {
    */
   @Override
   public void close() {
+    boolean unused = closeWithin(Long.MAX_VALUE);
+  }
+
+  /** As {@link #close}; returns false if the thread has not ended in time. */
+  public boolean closeWithin(long nanos) {
     closed = true;
     LockSupport.unpark(thread);
-    if (Thread.currentThread() == thread || Thread.currentThread() == helper) {
-      return;
-    }
-    boolean interrupted = false;
-    while (thread.isAlive()) {
-      try {
-        thread.join();
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    return Thread.currentThread() == thread
+        || Thread.currentThread() == helper
+        || Threads.join(thread, nanos);
+  }
+
+  /** Interrupts the task that its own thread runs. */
+  public void interrupt() {
+    thread.interrupt();
   }
 }

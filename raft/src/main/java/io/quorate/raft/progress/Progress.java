@@ -53,6 +53,9 @@ public final class Progress {
   /** SNAPSHOT: the last entry of the snapshot that is being sent. */
   private long pendingSnapshot;
 
+  /** From the start of a snapshot until the entries behind it have arrived too. */
+  private boolean catchingUp;
+
   /** The last commit index that was sent, and the last one that the follower has acknowledged. */
   private long sentCommit;
 
@@ -258,6 +261,7 @@ public final class Progress {
   public void snapshot(long index) {
     state = State.SNAPSHOT;
     pendingSnapshot = index;
+    catchingUp = true;
     probeSent = false;
     inflight.clear();
   }
@@ -276,6 +280,16 @@ public final class Progress {
   private void probeIsUnderWay() {
     probeSent = true;
     probeRound = sentRound;
+  }
+
+  /** While it catches up by a snapshot, the entry after which it needs the log; otherwise -1. */
+  public long catchUpIndex() {
+    return catchingUp ? Math.max(match, pendingSnapshot) : -1;
+  }
+
+  /** It has reached the leader's latest snapshot. */
+  public void caughtUp() {
+    catchingUp = false;
   }
 
   /** A heartbeat is being sent. */

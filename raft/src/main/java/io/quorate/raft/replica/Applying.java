@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -53,11 +54,10 @@ final class Applying {
   /** The last entry that was applied; written by the state machine's executor. */
   private volatile long appliedIndex;
 
-  /**
-   * Whether the state machine has failed, and must not be called any more. Used on its executor
-   * only.
-   */
-  private boolean failed;
+  /** Whether the state machine has failed or was abandoned, and must not be called any more. */
+  private volatile boolean failed;
+
+  private volatile Executor snapshotWriter;
 
   /**
    * Whether the state is outdated until a newer snapshot is restored. Used on its executor only.
@@ -71,6 +71,7 @@ final class Applying {
       StateMachine machine, Lanes lanes, long bytesMax, Runnable pump, Consumer<Throwable> broken) {
     this.machine = machine;
     this.lanes = lanes;
+    snapshotWriter = lanes.slow();
     this.bytesMax = bytesMax;
     this.pump = pump;
     this.broken = broken;
@@ -89,6 +90,14 @@ final class Applying {
   /** The last entry that was applied. Any thread. */
   long appliedIndex() {
     return appliedIndex;
+  }
+
+  void writeSnapshotsOn(Executor writer) {
+    snapshotWriter = writer;
+  }
+
+  void abandon() {
+    failed = true;
   }
 
   void apply(List<Work> works, long bytes) {
@@ -123,6 +132,9 @@ final class Applying {
     long index = work.batch.firstIndex();
     int at = 0;
     for (ByteBuffer command : CommandList.unpack(commands)) {
+      if (failed) {
+        return;
+      }
       byte[] result = machine.apply(index++, work.batch.term(), command);
       if (work.waiting != null) {
         work.waiting.get(at++).result().complete(result);
@@ -194,7 +206,7 @@ final class Applying {
       return;
     }
     StateMachine.View view = machine.snapshot();
-    lanes.slow().execute(() -> save(mark, vault, view, done));
+    snapshotWriter.execute(() -> save(mark, vault, view, done));
   }
 
   private void save(
@@ -203,9 +215,9 @@ final class Applying {
     try (view) {
       vault.save(mark, view);
       saved = true;
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       // The snapshots before are unchanged, and the next one is attempted as usual.
-      LOG.warn("raft.snapshot.failed index={} cause={}", mark.index(), e.toString());
+      LOG.warn("raft.snapshot.failed index={} cause={}", mark.index(), e.toString(), e);
     }
     boolean told = saved;
     lanes.loop().execute(() -> done.accept(told));

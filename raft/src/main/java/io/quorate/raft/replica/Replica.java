@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,7 @@ public final class Replica {
   private final Applying applying;
   private final Pending pending = new Pending();
   private final ReadQueue reads;
+  private final Admission admission;
   private final RemovalWatch removal;
   private final Snapshots snapshots;
   private final Operations operations = new Operations();
@@ -115,6 +117,7 @@ public final class Replica {
     effects = new ReplicaEffects(this, config.group(), core, store, vault, transport, lanes);
     applying = new Applying(machine, lanes, config.applyBytesMax(), this::pump, this::stop);
     snapshots = new Snapshots(this, core, applying, store, vault, config.snapshotBytes());
+    admission = new Admission(config, core, store, vault);
     reads = new ReadQueue(config.core().readsMax());
     removal = new RemovalWatch(core, config.core().electionTimeout(), ticker.nanos());
     wantedIndex = restored.snapshot().index();
@@ -134,17 +137,14 @@ public final class Replica {
     }
   }
 
-  /** Handles a message. If the disk has no room for it, or lacks its snapshot, it is dropped. */
+  /**
+   * Handles a message, without commands that the disk has no room for or a snapshot that it lacks.
+   */
   public void receive(long from, Message message) {
     removal.received(message, ticker.nanos());
-    boolean isDropped =
-        switch (message) {
-          case Message.Append append -> !append.batches().isEmpty() && !store.hasRoom();
-          case Message.InstallSnapshot install -> !vault.keep(install.mark());
-          default -> false;
-        };
-    if (!isDropped) {
-      step(new Input.Receive(from, message));
+    Message admitted = admission.of(message);
+    if (admitted != null) {
+      step(new Input.Receive(from, admitted));
     }
   }
 
@@ -155,6 +155,7 @@ public final class Replica {
 
   /** Time has passed. */
   public void tick() {
+    core.room(store.hasRoom());
     step(new Input.Tick());
     operations.tick(ticker.nanos());
     if (removal.isProbeDue(ticker.nanos())) {
@@ -186,38 +187,17 @@ public final class Replica {
       proposals.forEach(proposal -> proposal.result().completeExceptionally(whyOut()));
       return;
     }
-    Refusal local = localRefusal();
+    Refusal local = admission.refusal(handedIndex, wantedIndex);
     if (local != null) {
       refuse(proposals, local);
       return;
     }
-    if (proposals.stream().anyMatch(this::isTooLarge)) {
-      refuse(proposals.stream().filter(this::isTooLarge).toList(), Refusal.TOO_LARGE);
-      proposeAll(proposals.stream().filter(each -> !isTooLarge(each)).toList());
-    } else {
-      proposeAll(proposals);
+    List<Proposal> fitting = proposals;
+    if (proposals.stream().anyMatch(admission::isTooLarge)) {
+      refuse(proposals.stream().filter(admission::isTooLarge).toList(), Refusal.TOO_LARGE);
+      fitting = proposals.stream().filter(each -> !admission.isTooLarge(each)).toList();
     }
-  }
-
-  private boolean isTooLarge(Proposal proposal) {
-    return proposal.command().remaining() > config.commandBytesMax();
-  }
-
-  private void proposeAll(List<Proposal> proposals) {
-    Proposal.batches(proposals, config.core().messageBytesMax()).forEach(this::proposeBatch);
-  }
-
-  private @Nullable Refusal localRefusal() {
-    if (!core.isLeader()) {
-      return null;
-    }
-    if (!store.hasRoom()) {
-      return Refusal.NO_ROOM;
-    }
-    boolean behind =
-        wantedIndex > handedIndex
-            && core.bytes(handedIndex + 1, wantedIndex) > config.unappliedBytesMax();
-    return behind ? Refusal.TOO_MUCH_UNAPPLIED : null;
+    Proposal.batches(fitting, config.core().messageBytesMax()).forEach(this::proposeBatch);
   }
 
   private void proposeBatch(List<Proposal> proposals) {
@@ -309,6 +289,30 @@ public final class Replica {
     snapshots.takeSoon();
   }
 
+  /** Compacts the log up to an entry soon, after a snapshot if none covers it. */
+  public void compactSoon(long index) {
+    snapshots.compactSoon(index);
+  }
+
+  void compact(long index) {
+    guarded(() -> core.compact(index, ticker.nanos(), effects));
+  }
+
+  /** Writes snapshots there instead of on {@link Lanes#slow}, where reads would wait for them. */
+  public void writeSnapshotsOn(Executor writer) {
+    applying.writeSnapshotsOn(writer);
+  }
+
+  /** The state machine gets no further call, whatever is queued for it. Any thread. */
+  public void abandonStateMachine() {
+    applying.abandon();
+  }
+
+  /** For how long the oldest write has not been durable. */
+  public long diskWaitNanos() {
+    return core.diskWaitNanos();
+  }
+
   /** Traces the core from now on; slow. */
   public void trace(TraceSink sink) {
     tracer = new Tracer(core, sink);
@@ -317,6 +321,12 @@ public final class Replica {
   /** The status of this node. */
   public Status status() {
     return core.status(handedIndex, applying.appliedIndex());
+  }
+
+  /** The size of the entries in its log. */
+  public long logBytes() {
+    Status now = status();
+    return core.bytes(now.baseIndex() + 1, now.lastIndex());
   }
 
   /** The last entry that was passed to the state machine. */

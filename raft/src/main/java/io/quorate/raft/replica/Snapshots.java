@@ -19,6 +19,9 @@ final class Snapshots {
 
   private boolean isTaking;
 
+  /** Up to where the log is to be compacted, whatever it retains otherwise. */
+  private long compactIndex;
+
   Snapshots(
       Replica replica,
       RaftCore core,
@@ -37,6 +40,14 @@ final class Snapshots {
   void takeSoon() {
     bytes = Long.MAX_VALUE / 2;
     applied(0);
+  }
+
+  void compactSoon(long index) {
+    compactIndex = index;
+    replica.compact(index);
+    if (isWanted(index) && !isTaking) {
+      takeSoon();
+    }
   }
 
   /** The leader's snapshot has replaced the state. */
@@ -68,6 +79,8 @@ final class Snapshots {
           if (saved && isWanted(index)) {
             store.snapshotTaken(mark);
             replica.step(new Input.SnapshotTaken(mark));
+            replica.compact(compactIndex);
+            applied(0); // Another one may have been asked for meanwhile.
           }
         });
   }

@@ -1,6 +1,7 @@
 package io.quorate.raft.storage;
 
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -39,6 +40,15 @@ final class Background implements AutoCloseable {
       thread.execute(task);
     } catch (RejectedExecutionException closed) {
       // The store is closed: no caller waits for the task any more.
+    }
+  }
+
+  /** Returns when the tasks so far have run. */
+  void drain() {
+    if (thread == null) {
+      pump();
+    } else {
+      CompletableFuture.runAsync(() -> {}, thread).join();
     }
   }
 

@@ -41,6 +41,33 @@ public final class EntryRange {
     this.parts = parts;
   }
 
+  /** See {@link GroupStore#range}. */
+  static EntryRange of(
+      WriteAheadLog wal, int group, LogPositions positions, long firstIndex, long lastIndex) {
+    if (firstIndex <= positions.baseIndex()) {
+      throw outside(positions, firstIndex, lastIndex, Reason.COMPACTED);
+    }
+    if (firstIndex > lastIndex) {
+      return new EntryRange(wal, group, lastIndex, new EntryRange.Part[0]);
+    }
+    if (!positions.beginsAt(firstIndex)
+        || lastIndex > positions.lastIndex()
+        || !positions.endsAt(lastIndex)) {
+      throw outside(positions, firstIndex, lastIndex, Reason.NOT_IN_LOG);
+    }
+    return new EntryRange(wal, group, lastIndex, positions.parts(firstIndex, lastIndex));
+  }
+
+  private static EntriesGoneException outside(
+      LogPositions positions, long first, long last, Reason reason) {
+    return new EntriesGoneException(
+        first,
+        last,
+        reason,
+        "whole batches within %d..%d".formatted(positions.baseIndex() + 1, positions.lastIndex()),
+        null);
+  }
+
   /** Whether all of it is in memory, so that {@link #read} does not touch the disk. */
   public boolean isCached() {
     for (Part part : parts) {

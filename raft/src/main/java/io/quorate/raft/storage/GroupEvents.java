@@ -20,6 +20,9 @@ final class GroupEvents {
   private @Nullable SnapshotMark snapshot;
   private boolean known;
 
+  /** Where a {@link Rewrite} began whose checkpoint has not come yet; otherwise -1. */
+  private long rewriteStart = -1;
+
   /** Whether the last readable state is known to be the latest one. */
   private boolean stateWhole;
 
@@ -42,14 +45,17 @@ final class GroupEvents {
     known = true;
     ByteBuffer payload = ByteBuffer.wrap(found.payload());
     switch (found.type()) {
-      case StoreRecords.STATE ->
+      case StoreRecords.STATE -> {
+        if (rewriteStart < 0) {
           takeState(StoreRecords.state(found.word0(), found.word1(), payload));
+        }
+      }
       case StoreRecords.BATCH -> {
         EntryBatch batch = withoutBytes.apply(BatchCodec.decodeWhole(payload));
         events.add(new LogEvent.Batch(found.start(), found.end(), batch));
       }
       case StoreRecords.TRUNCATE ->
-          events.add(new LogEvent.Truncate(found.start(), found.end(), found.word1()));
+          truncate(found.start(), found.end(), found.word0(), found.word1());
       case StoreRecords.SNAPSHOT -> {
         snapshot = StoreRecords.snapshot(found.word0(), found.word1(), payload);
         install(found.start(), found.end(), found.word1(), found.word0());
@@ -60,6 +66,22 @@ final class GroupEvents {
       }
       default -> throw new CodecException("type", found.type(), "1..6");
     }
+  }
+
+  private void truncate(long start, long end, long kind, long firstIndex) {
+    if (kind == StoreRecords.REWRITE) {
+      rewriteStart = start;
+    } else {
+      events.add(new LogEvent.Truncate(start, end, firstIndex));
+    }
+  }
+
+  /** Forgets the copies of a rewrite that has not ended; the originals are still there. */
+  void abandonRewrite() {
+    while (rewriteStart >= 0 && !events.isEmpty() && events.getLast().start() > rewriteStart) {
+      events.removeLast();
+    }
+    rewriteStart = -1;
   }
 
   private void takeState(GroupState found) {
@@ -74,6 +96,10 @@ final class GroupEvents {
   }
 
   private void resume(long start, long end, Checkpoint checkpoint) {
+    if (checkpoint.neededFrom() < rewriteStart) {
+      abandonRewrite();
+    }
+    rewriteStart = -1;
     takeState(checkpoint.state());
     snapshot = checkpoint.snapshot();
     while (!events.isEmpty() && events.getFirst().end() <= checkpoint.neededFrom()) {
@@ -87,6 +113,10 @@ final class GroupEvents {
     known = true;
     long start = name.start();
     long end = name.end();
+    if (rewriteStart >= 0 && name.type() == StoreRecords.CHECKPOINT) {
+      loseAnything(start, end); // It alone said whether the copies are complete.
+      return;
+    }
     switch (name.type()) {
       case StoreRecords.STATE -> {
         state = state.latest(new GroupState(name.word0(), name.word1(), 0, false, false));
@@ -94,7 +124,7 @@ final class GroupEvents {
       }
       case StoreRecords.BATCH ->
           events.add(new LogEvent.Lost(start, end, name.word0(), name.word1()));
-      case StoreRecords.TRUNCATE -> events.add(new LogEvent.Truncate(start, end, name.word1()));
+      case StoreRecords.TRUNCATE -> truncate(start, end, name.word0(), name.word1());
       case StoreRecords.SNAPSHOT -> install(start, end, name.word1(), name.word0());
       case StoreRecords.CHECKPOINT ->
           // A checkpoint repeats the latest state, whose own record may be deleted or still be
@@ -106,6 +136,7 @@ final class GroupEvents {
 
   /** Adds an unreadable range, which may have held any records of the group. */
   void loseAnything(long start, long end) {
+    rewriteStart = -1;
     events.add(new LogEvent.Unknown(start, end));
     stateWhole = false;
     voteKnown = false;

@@ -13,12 +13,13 @@ import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.Payload;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.storage.Checkpoint.Stretch;
-import io.quorate.raft.storage.EntriesGoneException.Reason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +67,7 @@ public final class GroupStore {
   private final ReentrantLock lock = new ReentrantLock();
 
   private final LogPositions positions;
+  private final AtomicInteger rewrites = new AtomicInteger();
   private GroupState state;
   private SnapshotMark snapshot;
 
@@ -358,12 +360,40 @@ public final class GroupStore {
 
   /** The oldest log position that this group needs. Any thread. */
   long neededFrom() {
+    return locked(positions::neededFrom);
+  }
+
+  /** The last entry that is stored before a log position. Any thread. */
+  long lastBefore(long position) {
+    return locked(() -> positions.lastBefore(position));
+  }
+
+  private <T> T locked(Supplier<T> reading) {
     lock.lock();
     try {
-      return positions.neededFrom();
+      return reading.get();
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Moves the batches to the end of the log, while the group's thread waits. Any thread. */
+  void rewrite(Room room) {
+    lock.lock();
+    try {
+      rewrites.incrementAndGet();
+      new Rewrite(store, group, positions, room).run(state, () -> checkpoint(List.of()));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  int rewrites() {
+    return rewrites.get();
+  }
+
+  Runnable listener() {
+    return changed;
   }
 
   /** Repeats the checkpoint if the last one is before {@code position}. Any thread. */
@@ -442,26 +472,6 @@ public final class GroupStore {
    * @throws EntriesGoneException if they are not in the log, or were removed from it
    */
   public EntryRange range(long firstIndex, long lastIndex) {
-    if (firstIndex <= positions.baseIndex()) {
-      throw gone(firstIndex, lastIndex, Reason.COMPACTED);
-    }
-    if (firstIndex > lastIndex) {
-      return new EntryRange(wal, group, lastIndex, new EntryRange.Part[0]);
-    }
-    if (!positions.beginsAt(firstIndex)
-        || lastIndex > positions.lastIndex()
-        || !positions.endsAt(lastIndex)) {
-      throw gone(firstIndex, lastIndex, Reason.NOT_IN_LOG);
-    }
-    return new EntryRange(wal, group, lastIndex, positions.parts(firstIndex, lastIndex));
-  }
-
-  private EntriesGoneException gone(long first, long last, Reason reason) {
-    return new EntriesGoneException(
-        first,
-        last,
-        reason,
-        "whole batches within %d..%d".formatted(positions.baseIndex() + 1, positions.lastIndex()),
-        null);
+    return locked(() -> EntryRange.of(wal, group, positions, firstIndex, lastIndex));
   }
 }

@@ -174,6 +174,23 @@ final class LogPositions {
     return parts;
   }
 
+  /** All batches. */
+  EntryRange.Part[] parts() {
+    return count == 0 ? new EntryRange.Part[0] : parts(baseIndex + 1, lastIndex);
+  }
+
+  /** All batches were written again, at these positions. */
+  void moveTo(long[] positions) {
+    System.arraycopy(positions, 0, starts, from, count);
+  }
+
+  /** The last entry of the batches that start before a position. */
+  long lastBefore(long position) {
+    int found = Arrays.binarySearch(starts, from, from + count, position);
+    int slot = found >= 0 ? found : -found - 1;
+    return slot == from + count ? lastIndex : firsts[slot] - 1;
+  }
+
   long cachedBytes() {
     return cachedBytes;
   }

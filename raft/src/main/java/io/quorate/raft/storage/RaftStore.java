@@ -14,12 +14,15 @@ import io.quorate.core.wal.WalPoisonedException;
 import io.quorate.core.wal.WalRuntime;
 import io.quorate.core.wal.WriteAheadLog;
 import io.quorate.raft.log.SnapshotMark;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -42,7 +45,8 @@ import org.slf4j.LoggerFactory;
  * other groups start normally.
  *
  * <p><b>Space.</b> The log deletes its oldest segments once no group needs them. A group that is in
- * the log but was not opened prevents that: open all of {@link #groups}.
+ * the log but was not opened prevents that: open or {@link #drop} all of {@link #groups}. One that
+ * is quiet needs a {@link #rewrite} from time to time.
  *
  * <p><b>Threads.</b> All methods may be called by any thread, unless the runtime is inline: then
  * all of this store, its groups included, is used by one thread at a time, and works inside {@link
@@ -61,7 +65,7 @@ public final class RaftStore implements AutoCloseable {
   private final Background background;
   private final LongSupplier random;
   private final ReentrantLock lock = new ReentrantLock();
-  private final TreeMap<Integer, GroupStore> open = new TreeMap<>();
+  private final Map<Integer, GroupStore> open = new ConcurrentSkipListMap<>();
   private final AtomicReference<@Nullable StorageFailedException> failure = new AtomicReference<>();
   private final AtomicBoolean reclaiming = new AtomicBoolean();
 
@@ -97,10 +101,11 @@ public final class RaftStore implements AutoCloseable {
   public static RaftStore open(Disk disk, RaftStoreConfig config, WalRuntime runtime) {
     requireNonNull(disk, "disk");
     requireNonNull(config, "config");
-    StoreReplay replay = new StoreReplay(disk.describe());
+    StoreReplay replay = new StoreReplay(disk.describe(), new Tombstones(disk));
     WriteAheadLog wal = WriteAheadLog.open(disk, config.wal(), runtime, replay);
     RaftStore store = new RaftStore(disk, config, wal, replay, runtime);
     try {
+      store.fitTombstones();
       if (store.storePosition < 0) {
         wal.awaitDurable(store.writeFormat());
       }
@@ -108,6 +113,14 @@ public final class RaftStore implements AutoCloseable {
     } catch (RuntimeException e) {
       store.release(e);
       throw e;
+    }
+  }
+
+  private void fitTombstones() {
+    try {
+      found.tombstones().fit(wal.firstPosition(), wal.recovery().nextPosition());
+    } catch (IOException e) {
+      throw fail(e);
     }
   }
 
@@ -176,6 +189,10 @@ public final class RaftStore implements AutoCloseable {
       if (open.containsKey(group)) {
         throw new IllegalStateException("group: %d is open (expected: once)".formatted(group));
       }
+      if (dropping().contains(group)) {
+        throw new IllegalStateException(
+            "group: %d is being dropped (expected: that to be finished)".formatted(group));
+      }
       GroupOpening opening = new GroupOpening(this, group, beginning, snapshots, changed);
       GroupStore store = opening.open(found.group(group));
       found.remove(group);
@@ -184,6 +201,96 @@ public final class RaftStore implements AutoCloseable {
       return store;
     } finally {
       lock.unlock();
+    }
+  }
+
+  /**
+   * Deletes a group, open or not, that nothing writes to any more. After a crash it is whole, gone,
+   * or among {@link #dropping}. Its id may be used again. Blocks.
+   *
+   * @param deleteSnapshots runs once the drop is decided
+   * @throws StorageFailedException if the disk fails
+   */
+  public void drop(int group, Runnable deleteSnapshots) {
+    requireGroup(group);
+    background.drain();
+    lock.lock();
+    try {
+      long position = wal.nextPosition();
+      wal.awaitDurable(position);
+      found.tombstones().begin(group, position);
+      found.remove(group);
+      GroupStore dropped = open.remove(group);
+      if (dropped != null) {
+        listeners.remove(dropped.listener());
+      }
+      deleteSnapshots.run();
+      found.tombstones().finish(group);
+    } catch (IOException | WalException e) {
+      throw fail(e);
+    } finally {
+      lock.unlock();
+    }
+    reclaim();
+  }
+
+  /** The groups whose {@link #drop} was interrupted, and has to be repeated. */
+  public List<Integer> dropping() {
+    lock.lock();
+    try {
+      return found.tombstones().unfinished();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The position after the last record of the log. */
+  public long position() {
+    return wal.nextPosition();
+  }
+
+  /** How many bytes the log has from its first segment on. */
+  public long logBytes() {
+    return wal.nextPosition() - wal.firstPosition();
+  }
+
+  /** How many bytes of the log lie behind the oldest entry of an open group; 0 if it has none. */
+  public long pinnedBytes(int group) {
+    GroupStore store = open.get(group);
+    return store == null ? 0 : Math.max(0, position() - store.neededFrom());
+  }
+
+  /** The last entry of an open group that has more than so many bytes of the log behind it. */
+  public long lastOlderThan(int group, long bytes) {
+    GroupStore store = open.get(group);
+    return store == null ? 0 : store.lastBefore(position() - bytes);
+  }
+
+  /**
+   * Writes the entries of an open group again at the end of the log, so that {@link #reclaim} can
+   * delete where they were. Blocks, and so do the group's writes meanwhile.
+   *
+   * @param room the reserve only for few entries: the store fails if they use it up
+   * @throws StorageException if they cannot be read or written; they stay where they are
+   */
+  public void rewrite(int group, Room room) {
+    lock.lock();
+    try {
+      GroupStore store = open.get(group);
+      if (store != null) {
+        store.rewrite(room);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** How many bytes may still be written to the disk; -1 if it does not tell. */
+  public long freeBytes() {
+    try {
+      return disk.usableBytes();
+    } catch (IOException unknown) {
+      return -1;
     }
   }
 

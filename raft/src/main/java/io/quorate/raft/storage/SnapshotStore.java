@@ -45,7 +45,7 @@ public final class SnapshotStore {
   private static final String WRITING = "writing.tmp";
   private static final String PART = ".part";
 
-  private final Disk disk;
+  private final ClosableDisk disk;
   private final int chunkBytes;
 
   /** Guards the names of complete snapshots. */
@@ -61,7 +61,7 @@ public final class SnapshotStore {
   private @Nullable SnapshotMark installed;
 
   private SnapshotStore(Disk disk, int chunkBytes) {
-    this.disk = disk;
+    this.disk = new ClosableDisk(disk);
     this.chunkBytes = chunkBytes;
   }
 
@@ -342,6 +342,20 @@ public final class SnapshotStore {
     } catch (IOException e) {
       LOG.warn("raft.snapshot.delete.failed file={} cause={}", name, e.toString());
     }
+  }
+
+  /** Nothing is written, renamed or deleted from now on. */
+  void close() {
+    disk.close();
+  }
+
+  void requireOpen() throws IOException {
+    disk.requireOpen();
+  }
+
+  /** The name of a snapshot's file in its directory. */
+  public static String fileName(SnapshotMark mark) {
+    return SnapshotFile.name(mark);
   }
 
   static MessageDigest sha256() {

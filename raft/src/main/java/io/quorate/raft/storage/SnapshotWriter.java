@@ -41,6 +41,7 @@ public final class SnapshotWriter implements AutoCloseable {
   public void write(ByteBuffer bytes) {
     requireOpen();
     try {
+      store.requireOpen();
       while (bytes.hasRemaining()) {
         int part = Math.min(bytes.remaining(), chunk.remaining());
         chunk.put(bytes.slice(bytes.position(), part));

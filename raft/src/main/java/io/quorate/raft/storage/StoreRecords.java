@@ -42,6 +42,9 @@ final class StoreRecords {
   static final int SNAPSHOT = 5;
   static final int CHECKPOINT = 6;
 
+  /** In word0 of a TRUNCATE: it begins a {@link Rewrite}. */
+  static final long REWRITE = 1;
+
   /** The size of the smallest record in the log. */
   static final int BYTES_MIN = io.quorate.core.wal.WriteAheadLog.encodedBytes(1);
 

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
  */
 final class StoreReplay implements Consumer<WalContents> {
   private final String disk;
+  private final Tombstones tombstones;
   private final TreeMap<Integer, GroupEvents> groups = new TreeMap<>();
   private final List<LogEvent.Unknown> unknown = new ArrayList<>();
 
@@ -29,12 +30,14 @@ final class StoreReplay implements Consumer<WalContents> {
   private long storePosition = -1;
   private int nextLost;
 
-  StoreReplay(String disk) {
+  StoreReplay(String disk, Tombstones tombstones) {
+    this.tombstones = tombstones;
     this.disk = disk;
   }
 
   @Override
   public void accept(WalContents contents) {
+    tombstones.read();
     List<LostRange> lost = contents.recovery().lost();
     contents.replay(
         found -> {
@@ -43,6 +46,7 @@ final class StoreReplay implements Consumer<WalContents> {
           return true;
         });
     loseBefore(Long.MAX_VALUE, lost);
+    groups.values().forEach(GroupEvents::abandonRewrite);
     zeros = ByteBuffer.allocate(0);
   }
 
@@ -57,7 +61,7 @@ final class StoreReplay implements Consumer<WalContents> {
     long at = range.start();
     for (LostRange.Name name : range.named()) {
       loseAnything(at, name.start());
-      if (name.type() != StoreRecords.STORE) {
+      if (name.type() != StoreRecords.STORE && !tombstones.hides(name.stream(), name.start())) {
         group(name.stream()).lose(name);
       }
       at = name.end();
@@ -76,7 +80,9 @@ final class StoreReplay implements Consumer<WalContents> {
   private void take(WalRecord found) {
     try {
       if (found.type() != StoreRecords.STORE) {
-        group(found.stream()).take(found);
+        if (!tombstones.hides(found.stream(), found.start())) {
+          group(found.stream()).take(found);
+        }
       } else if (found.word0() != StoreRecords.MAGIC || found.word1() != StoreRecords.VERSION) {
         throw new CodecException("version", found.word1(), "" + StoreRecords.VERSION);
       } else {
@@ -104,6 +110,10 @@ final class StoreReplay implements Consumer<WalContents> {
     GroupEvents events = group(number);
     groups.remove(number);
     return events;
+  }
+
+  Tombstones tombstones() {
+    return tombstones;
   }
 
   /** The groups that are not removed yet. */

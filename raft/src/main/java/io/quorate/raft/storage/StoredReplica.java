@@ -65,6 +65,11 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     return log.restored();
   }
 
+  /** Snapshots that are being written or received fail, and change no file any more. */
+  public void closeSnapshots() {
+    snapshots.close();
+  }
+
   private void changed() {
     Runnable told = listener;
     if (told != null) {
@@ -141,8 +146,20 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
 
   @Override
   public Entries range(long firstIndex, long lastIndex) {
+    int rewrites = log.rewrites();
     EntryRange range = log.range(firstIndex, lastIndex);
     return new Entries() {
+      private List<EntryBatch> readAnywhere() {
+        try {
+          return range.read();
+        } catch (EntriesGoneException gone) {
+          if (log.rewrites() == rewrites) {
+            throw gone;
+          }
+          return log.read(firstIndex, lastIndex);
+        }
+      }
+
       @Override
       public boolean isAtHand() {
         return range.isCached();
@@ -151,7 +168,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
       @Override
       public List<EntryBatch> read() throws IOException {
         try {
-          return range.read();
+          return readAnywhere();
         } catch (StorageException e) {
           throw new IOException(e);
         }

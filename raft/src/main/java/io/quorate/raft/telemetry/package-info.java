@@ -24,6 +24,7 @@
  * <tr><th>name</th><th>kind</th><th>what</th></tr>
  * <tr><td>{@code raft propose}</td><td>internal</td><td>a proposal, until its result is known; a
  *     child of the caller's span. Proposals outside of a recording span have none</td></tr>
+ * <tr><td>{@code raft propose}</td><td>client</td><td>the call that forwards it</td></tr>
  * <tr><td>{@code raft propose}</td><td>server</td><td>a forwarded proposal at the leader; a child
  *     of the span above. The transports propagate the trace context; gRPC uses W3C Trace Context
  *     headers</td></tr>
@@ -83,11 +84,13 @@
  *     <td></td></tr>
  * <tr><td>{@code quorate.raft.follower.lag}, at the leader</td><td>gauge</td><td>{entry}</td>
  *     <td>peer</td></tr>
- * <tr><td>{@code quorate.raft.follower.in_flight}, at the leader</td><td>gauge</td><td>By</td>
+ * <tr><td>{@code quorate.raft.follower.in_flight}, at the leader</td><td>up-down counter</td>
+ *     <td>By</td>
  *     <td>peer</td></tr>
  * <tr><td>{@code quorate.raft.follower.state}, at the leader: 1 for the current state</td>
  *     <td>gauge</td><td>1</td><td>peer, its state</td></tr>
- * <tr><td>{@code quorate.raft.queue.usage}</td><td>gauge</td><td>By</td><td>queue</td></tr>
+ * <tr><td>{@code quorate.raft.queue.usage}</td><td>up-down counter</td>
+ *     <td>By</td><td>queue</td></tr>
  * <tr><td>{@code quorate.raft.proposals}, at the node where they are made</td><td>counter</td>
  *     <td>{proposal}</td><td>outcome, error.type</td></tr>
  * <tr><td>{@code quorate.raft.proposal.duration}, of a sample</td><td>histogram</td><td>s</td>
@@ -105,7 +108,11 @@
  * <table>
  * <caption>Metrics of a server</caption>
  * <tr><th>name</th><th>kind</th><th>unit</th><th>attributes besides the node</th></tr>
- * <tr><td>{@code quorate.raft.groups}</td><td>gauge</td><td>{group}</td><td>state</td></tr>
+ * <tr><td>{@code quorate.raft.disk.free}, {@code quorate.raft.log.size}</td>
+ *     <td>up-down counter</td><td>By</td><td></td></tr>
+ * <tr><td>{@code quorate.raft.disk.full}</td><td>gauge</td><td>1</td><td></td></tr>
+ * <tr><td>{@code quorate.raft.groups}</td><td>up-down counter</td>
+ *     <td>{group}</td><td>state</td></tr>
  * <tr><td>{@code quorate.raft.disk.force.duration}, fsyncs of the log and the hard states; its
  *     count is the number of fsyncs</td><td>histogram</td><td>s</td><td>error.type</td></tr>
  * <tr><td>{@code quorate.raft.disk.force.wait}: how long the oldest running fsync has taken so far;

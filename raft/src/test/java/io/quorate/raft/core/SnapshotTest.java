@@ -3,10 +3,12 @@ package io.quorate.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.log.LogIndex;
+import io.quorate.raft.log.Payload;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.membership.MembershipChange;
 import io.quorate.raft.progress.Progress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -253,5 +255,46 @@ class SnapshotTest {
     assertThat(group.node(3).status().commitIndex()).isEqualTo(6);
     group.node(3).restart();
     assertThat(group.node(3).status().commitIndex()).isEqualTo(6);
+  }
+
+  /** Snapshot 4 is on its way to node 3. */
+  private static OneCore sending(int last) {
+    return bare(last)
+        .step(new Input.SnapshotTaken(mark(4, 1)))
+        .step(new Input.Unreachable(3))
+        .endTurn();
+  }
+
+  private static long baseAfter(OneCore leader, long snapshot) {
+    return leader.step(new Input.SnapshotTaken(mark(snapshot, 1))).status().baseIndex();
+  }
+
+  @Test
+  void the_entries_behind_a_snapshot_are_kept_until_its_receiver_has_them() {
+    OneCore leader = sending(20);
+    assertThat(baseAfter(leader, 8)).isEqualTo(4);
+    assertThat(baseAfter(leader.step(new Input.SnapshotSent(3, true)), 9)).isEqualTo(4);
+    assertThat(baseAfter(leader.ack(3, 6), 10)).isEqualTo(6);
+    assertThat(baseAfter(leader.ack(3, 11), 11)).isEqualTo(11);
+    assertThat(baseAfter(leader, 20)).isEqualTo(20);
+  }
+
+  @Test
+  void beyond_the_bound_a_newer_snapshot_follows() {
+    OneCore leader = sending(4);
+    Payload.Commands large = new Payload.Commands(1, ByteBuffer.allocate(4 << 20));
+    for (int index = 5; index <= 260; index++) {
+      leader.step(new Input.Propose(large)).persistAll().ack(2, index);
+      assertThat(baseAfter(leader, index)).isEqualTo(index < 260 ? 4 : 260);
+    }
+    leader.step(new Input.SnapshotSent(3, true)).ack(3, 4).forget().endTurn();
+    assertThat(leader.take()).contains("to 3: snapshot of 260, term 1, boot 1");
+  }
+
+  @Test
+  void a_leader_without_room_keeps_nothing_for_a_snapshot() {
+    OneCore leader = sending(9);
+    leader.core.room(false);
+    assertThat(baseAfter(leader, 8)).isEqualTo(8);
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.wal.Room;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.Payload;
 import io.quorate.raft.log.SnapshotMark;
@@ -16,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * One life of two groups on one disk: terms, votes, entries, truncation, snapshots of their own and
- * of others, compaction, restarts. At every operation of either disk something goes wrong; what
- * comes after must be a state the groups were in, with all that was told to be durable.
+ * of others, compaction, rewrites, restarts. At every operation of either disk something goes
+ * wrong; what comes after must be a state the groups were in, with all that was told to be durable.
  */
 class StoreCrashTest {
 
@@ -36,6 +37,9 @@ class StoreCrashTest {
         steps.add(world::sync);
       }
     }
+    steps.add(() -> world.store().rewrite(1, Room.NORMAL));
+    steps.add(() -> world.store().rewrite(2, Room.NORMAL));
+    steps.add(() -> world.store().reclaim());
     steps.add(() -> world.hardState(1, 2, 0));
     steps.add(() -> world.hardState(1, 2, 3));
     steps.add(() -> world.truncate(1, world.group(1).log.get(9).firstIndex()));

@@ -15,6 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class SlowDisk implements ForwardingDisk {
   private final Disk disk;
+  private volatile boolean isFull;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -40,6 +41,16 @@ public final class SlowDisk implements ForwardingDisk {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** From now on it says that it has no space left, or what it has. */
+  public void full(boolean value) {
+    isFull = value;
+  }
+
+  @Override
+  public long usableBytes() throws IOException {
+    return isFull ? 0 : disk.usableBytes();
   }
 
   private void pause() {

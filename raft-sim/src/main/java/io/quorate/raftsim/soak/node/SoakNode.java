@@ -25,6 +25,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,10 +40,12 @@ import java.util.stream.Stream;
  * <p>{@value #NOBODY} stands for an empty list: no voters for a node that will join the group, or
  * no peers. The process serves clients on the socket file DOOR and other nodes on HOST:PORT. It
  * prints {@code ready PORT DOUBT}, where DOUBT is {@code true} if the node may have lost entries
- * that it had acknowledged. It reads two commands from standard input: {@code slow MILLISECONDS}
- * delays each fsync of the log, and {@code peers PEER=HOST:PORT,...} replaces the addresses of the
- * other nodes. When standard input ends, the parent has ended, and the process exits at once,
- * without closing anything. Exit code {@value #STOPPED}: the node has stopped by itself.
+ * that it had acknowledged. It reads commands from standard input: {@code full true|false}, {@code
+ * snapshots MILLISECONDS} for {@link SlowSnapshots}, {@code neighbour} for a {@link Neighbour},
+ * {@code slow MILLISECONDS} delays each fsync of the log, and {@code peers PEER=HOST:PORT,...}
+ * replaces the addresses of the other nodes. When standard input ends, the parent has ended, and
+ * the process exits at once, without closing anything. Exit code {@value #STOPPED}: the node has
+ * stopped by itself.
  */
 public final class SoakNode {
   /** The exit code if the node has stopped by itself. */
@@ -73,9 +77,16 @@ public final class SoakNode {
     SlowDisk disk = new SlowDisk(new FileSystemDisk(directory.resolve("log")));
     GrpcTransport transport =
         new GrpcTransport(transport(self, address(arguments[3]), peers(arguments[5])));
-    Thread.ofPlatform().daemon().name("soak-parent").start(() -> obey(disk, transport, door));
+    SlowSnapshots snapshots = new SlowSnapshots(transport, new AtomicLong());
+    CompletableFuture<RaftServer> opened = new CompletableFuture<>();
+    Thread.ofPlatform()
+        .daemon()
+        .name("soak-parent")
+        .start(() -> obey(disk, transport, snapshots, opened, door));
 
-    RaftServer server = RaftServer.open(ServerConfig.of(self, directory), store(), disk, transport);
+    RaftServer server =
+        RaftServer.open(ServerConfig.of(self, directory), store(), disk, snapshots.view());
+    opened.complete(server);
     KeyMachine machine = new KeyMachine();
     RaftNode node = server.join(replica(self), voters(arguments[4]), machine);
     boolean inDoubt = node.status().join().inDoubt();
@@ -118,12 +129,23 @@ public final class SoakNode {
         : Membership.of(Stream.of(list.split(",")).mapToLong(Long::parseLong).toArray());
   }
 
-  private static void obey(SlowDisk disk, GrpcTransport transport, Path door) {
+  private static void obey(
+      SlowDisk disk,
+      GrpcTransport transport,
+      SlowSnapshots snapshots,
+      CompletableFuture<RaftServer> server,
+      Path door) {
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, US_ASCII));
     try {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         if (line.startsWith("slow ")) {
           disk.delay(Duration.ofMillis(Long.parseLong(line.substring(5))));
+        } else if (line.startsWith("full ")) {
+          disk.full(line.endsWith("true"));
+        } else if (line.startsWith("snapshots ")) {
+          snapshots.pauseMillis().set(Long.parseLong(line.substring(10)));
+        } else if (line.equals("neighbour")) {
+          Thread.startVirtualThread(() -> Neighbour.comeAndGo(server.join()));
         } else if (line.startsWith("peers ")) {
           transport.peers(peers(line.substring(6)));
         }

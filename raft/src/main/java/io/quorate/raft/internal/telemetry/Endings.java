@@ -1,7 +1,5 @@
 package io.quorate.raft.internal.telemetry;
 
-import static java.util.Objects.requireNonNull;
-
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.common.AttributesBuilder;
 import io.opentelemetry.api.metrics.DoubleHistogram;
@@ -10,12 +8,10 @@ import io.quorate.core.time.Ticker;
 import io.quorate.raft.RaftException;
 import io.quorate.raft.core.Refusal;
 import io.quorate.raft.telemetry.RaftAttributes;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -49,22 +45,18 @@ final class Endings {
   private static final Ending SUPERSEDED = new Ending("superseded", "superseded");
   private static final Ending UNKNOWN = new Ending("unknown", "unknown");
   private static final Ending STOPPED = new Ending("stopped", "stopped");
-  private static final Ending FAILED = new Ending("failed", "failed");
 
   private final Ticker ticker;
   private final DoubleHistogram durations;
-  private final Map<Ending, Count> counts = new HashMap<>();
+  private final Map<Ending, Count> counts = new ConcurrentHashMap<>();
+  private final Attributes base;
   private final Count done;
   private final AtomicBoolean due = new AtomicBoolean(true);
 
   Endings(Ticker ticker, DoubleHistogram durations, Attributes base) {
     this.ticker = ticker;
     this.durations = durations;
-    List<Ending> all = new ArrayList<>(List.of(SUPERSEDED, UNKNOWN, STOPPED, FAILED));
-    for (Refusal why : Refusal.values()) {
-      all.add(refused(why));
-    }
-    all.forEach(each -> counts.put(each, new Count(each.with(base), new LongAdder())));
+    this.base = base;
     done = new Count(DONE.with(base), new LongAdder());
   }
 
@@ -80,7 +72,7 @@ final class Endings {
       case RaftException.Superseded superseded -> SUPERSEDED;
       case RaftException.Unknown unknown -> UNKNOWN;
       case RaftException.Stopped stopped -> STOPPED;
-      default -> FAILED;
+      case Throwable other -> new Ending("failed", other.getClass().getName());
     };
   }
 
@@ -102,7 +94,11 @@ final class Endings {
 
   /** A call has ended. */
   void end(long beganNanos, @Nullable Throwable why) {
-    Count count = why == null ? done : requireNonNull(counts.get(of(why)), "ending");
+    Count count =
+        why == null
+            ? done
+            : counts.computeIfAbsent(
+                of(why), first -> new Count(first.with(base), new LongAdder()));
     count.number.increment();
     if (beganNanos != UNTIMED) {
       durations.record((ticker.nanos() - beganNanos) / 1e9, count.attributes);

@@ -112,6 +112,16 @@ public final class GroupTelemetry {
         });
   }
 
+  /** Traces the call by which a traced proposal is forwarded. */
+  public CompletableFuture<byte[]> forward(long leader, Supplier<CompletableFuture<byte[]>> call) {
+    if (!Span.current().isRecording()) {
+      return call.get();
+    }
+    Span.current().setAttribute(RaftAttributes.PEER, Long.toUnsignedString(leader));
+    Span span = span(Context.current(), SpanKind.CLIENT);
+    return after(Context.current().with(span).wrapSupplier(call).get(), why -> end(span, why));
+  }
+
   /** Makes a continuation of a traced proposal run within the proposal's span, too. */
   public <T, R> Function<T, R> within(Function<T, R> later) {
     Context context = Context.current();

@@ -8,6 +8,7 @@ import io.opentelemetry.api.metrics.ObservableLongMeasurement;
 import io.opentelemetry.api.metrics.ObservableMeasurement;
 import io.quorate.raft.core.Status;
 import io.quorate.raft.internal.GroupRunner;
+import io.quorate.raft.storage.RaftStore;
 import io.quorate.raft.telemetry.RaftAttributes;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,9 @@ final class RaftGauges {
   final ObservableLongMeasurement proposals;
   final ObservableLongMeasurement reads;
   private final ObservableLongMeasurement groups;
+  private final ObservableLongMeasurement diskFree;
+  private final ObservableLongMeasurement diskFull;
+  private final ObservableLongMeasurement logSize;
   private final ObservableLongMeasurement queueUsage;
   private final ObservableDoubleMeasurement forceWait;
   private final ObservableDoubleMeasurement statusAge;
@@ -43,8 +47,11 @@ final class RaftGauges {
     this.meter = meter;
     proposals = counter("proposals", "{proposal}", "Proposals made at this node, by outcome");
     reads = counter("reads", "{read}", "Reads made at this node, by outcome");
-    groups = gauge("groups", "{group}", "Groups on this node, by state");
-    queueUsage = gauge("queue.usage", "By", "Bytes queued for the consensus thread");
+    groups = upDownCounter("groups", "{group}", "Groups on this node, by state");
+    queueUsage = upDownCounter("queue.usage", "By", "Bytes queued for the consensus thread");
+    diskFree = upDownCounter("disk.free", "By", "Bytes that are free on the disk of the log");
+    diskFull = gauge("disk.full", "1", "1 while the log takes no commands, else 0");
+    logSize = upDownCounter("log.size", "By", "Bytes of the log that all groups share");
     forceWait = seconds("disk.force.wait", "How long the oldest running fsync has taken so far");
     statusAge = seconds("status.age", "The age of the values that the gauges report");
     leading = gauge("leading", "1", "1 if this node is the leader, else 0");
@@ -65,7 +72,7 @@ final class RaftGauges {
     followerLag =
         entries("follower.lag", "Entries of the leader that a follower has not acknowledged");
     followerInFlight =
-        gauge("follower.in_flight", "By", "Bytes of entries in flight to a follower");
+        upDownCounter("follower.in_flight", "By", "Bytes of entries in flight to a follower");
     followerState = gauge("follower.state", "1", "1 for the follower's current state");
   }
 
@@ -73,6 +80,16 @@ final class RaftGauges {
     return added(
         meter
             .counterBuilder("quorate.raft." + name)
+            .setUnit(unit)
+            .setDescription(description)
+            .buildObserver());
+  }
+
+  /** For amounts whose sum over nodes or groups has a meaning. */
+  private ObservableLongMeasurement upDownCounter(String name, String unit, String description) {
+    return added(
+        meter
+            .upDownCounterBuilder("quorate.raft." + name)
             .setUnit(unit)
             .setDescription(description)
             .buildObserver());
@@ -124,6 +141,15 @@ final class RaftGauges {
           node.toBuilder().put(RaftAttributes.GROUP_STATE, state).build());
     }
     forceWait.record(forceWaitNanos / 1e9, node);
+  }
+
+  void space(RaftStore store, Attributes node) {
+    long free = store.freeBytes();
+    if (free >= 0) {
+      diskFree.record(free, node);
+    }
+    diskFull.record(store.hasRoom() ? 0 : 1, node);
+    logSize.record(store.logBytes(), node);
   }
 
   /** Reports the queues of one group. */

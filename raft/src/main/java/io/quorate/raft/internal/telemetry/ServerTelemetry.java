@@ -4,9 +4,11 @@ import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.metrics.BatchCallback;
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.trace.Tracer;
+import io.quorate.core.telemetry.ScopeVersion;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.wal.Disk;
 import io.quorate.raft.internal.GroupRunner;
+import io.quorate.raft.storage.RaftStore;
 import io.quorate.raft.telemetry.RaftAttributes;
 import io.quorate.raft.telemetry.RaftTelemetry;
 import io.quorate.raft.transport.Transport;
@@ -34,6 +36,7 @@ public final class ServerTelemetry implements AutoCloseable {
 
   private final Map<Integer, GroupTelemetry> groups = new ConcurrentHashMap<>();
   private volatile @Nullable BatchCallback reporting;
+  private volatile @Nullable RaftStore store;
 
   /**
    * Creates the telemetry of a server that is being opened.
@@ -41,9 +44,12 @@ public final class ServerTelemetry implements AutoCloseable {
    * @param log the disk of the log
    */
   public ServerTelemetry(RaftTelemetry telemetry, long self, Disk log) {
-    Meter meter = telemetry.openTelemetry().getMeter(SCOPE);
+    String version = ScopeVersion.of(ServerTelemetry.class);
+    Meter meter =
+        telemetry.openTelemetry().meterBuilder(SCOPE).setInstrumentationVersion(version).build();
     ticker = telemetry.ticker();
-    tracer = telemetry.openTelemetry().getTracer(SCOPE);
+    tracer =
+        telemetry.openTelemetry().tracerBuilder(SCOPE).setInstrumentationVersion(version).build();
     metrics = new RaftMetrics(meter);
     gauges = new RaftGauges(meter);
     node = Attributes.of(RaftAttributes.NODE, Long.toUnsignedString(self));
@@ -69,6 +75,17 @@ public final class ServerTelemetry implements AutoCloseable {
   public Transport begin(Transport transport) {
     reporting = gauges.ask(this::report);
     return new MeteredTransport(transport, metrics, node, this::work);
+  }
+
+  /** The same, and reports the space of the log. */
+  public Transport begin(Transport transport, RaftStore itsStore) {
+    store = itsStore;
+    return begin(transport);
+  }
+
+  /** Ends the telemetry of a group. */
+  public void drop(int group) {
+    groups.remove(group);
   }
 
   /** Starts the telemetry of a group. */
@@ -107,6 +124,10 @@ public final class ServerTelemetry implements AutoCloseable {
     }
     report(others);
     gauges.node(states, disk.longestWaitNanos(), node);
+    RaftStore open = store;
+    if (open != null) {
+      gauges.space(open, node);
+    }
   }
 
   private void report(Series series) {

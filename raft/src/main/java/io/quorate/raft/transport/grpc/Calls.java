@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Calls {
   private final PeerContext context;
-  private final Lane lane;
+  private final PeerStream lane;
   private final long bytesMax;
 
   /** The size of the requests that are not answered yet. */
   private final AtomicLong bytes = new AtomicLong();
 
-  Calls(PeerContext context, Lane lane, long bytesMax) {
+  Calls(PeerContext context, PeerStream lane, long bytesMax) {
     this.context = context;
     this.lane = lane;
     this.bytesMax = bytesMax;
@@ -149,7 +149,7 @@ final class Calls {
   }
 
   /** Notes whether gRPC had a connection to begin the stream on. */
-  private static final class Tracing extends ClientStreamTracer.Factory {
+  static final class Tracing extends ClientStreamTracer.Factory {
     private final AtomicBoolean sent;
 
     Tracing(AtomicBoolean sent) {

@@ -2,12 +2,13 @@ package io.quorate.raft.transport.grpc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.nio.file.Path;
 
 /**
- * Encryption and authentication by TLS. All files are in PEM format. They are read when the
- * transport is created, and this node's certificate again for each connection it opens: restart the
- * node to renew them.
+ * Encryption and authentication by TLS. All files are in PEM format. They are read again for each
+ * new connection, so they can be replaced while the node runs. If they cannot be used then, such as
+ * a new certificate beside the old key, what they held before stays in use and a warning is logged.
  *
  * <p><b>A certificate names its node</b> by a subject alternative name of type URI, {@code
  * quorate://CLUSTER/NODE} with the node id in decimal, unsigned. The client verifies that the
@@ -36,6 +37,20 @@ public record GrpcTls(Path certificateChain, Path privateKey, Path trust, boolea
 
   /** The subject alternative name that a node's certificate must have. */
   public static String nameOf(String cluster, long node) {
-    return "quorate://" + cluster + "/" + Long.toUnsignedString(node);
+    return prefixOf(cluster) + Long.toUnsignedString(node);
+  }
+
+  static String prefixOf(String cluster) {
+    return "quorate://" + cluster + "/";
+  }
+
+  /**
+   * A context for another gRPC server of this process, which reads the files again as the transport
+   * does. It checks no names.
+   *
+   * @throws IllegalArgumentException if a file cannot be used now
+   */
+  public SslContext serverContext() {
+    return TlsContexts.of(this).server();
   }
 }

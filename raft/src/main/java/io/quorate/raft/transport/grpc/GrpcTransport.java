@@ -2,6 +2,7 @@ package io.quorate.raft.transport.grpc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.grpc.ProxyDetector;
 import io.grpc.Server;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +68,9 @@ public final class GrpcTransport implements Transport {
   /** Guards changes of the peers, the start and the close. */
   private final ReentrantLock lock = new ReentrantLock();
 
-  private Map<Long, PeerAddress> addresses;
+  private Map<Long, PeerAddress> configured;
+  private UnaryOperator<Map<Long, PeerAddress>> overlay = UnaryOperator.identity();
+  private volatile Map<Long, PeerAddress> addresses;
   private @Nullable Server server;
   private volatile @Nullable Receiver receiver;
   private volatile boolean closed;
@@ -84,6 +88,7 @@ public final class GrpcTransport implements Transport {
   GrpcTransport(GrpcTransportConfig config, int versionMin, int versionMax) {
     GrpcTls tls = config.tls();
     this.config = config;
+    this.configured = config.peers();
     this.addresses = config.peers();
     this.handshake =
         new Handshake(
@@ -180,13 +185,47 @@ public final class GrpcTransport implements Transport {
     Map<Long, PeerAddress> checked = GrpcTransportConfig.checked(config.node(), now);
     lock.lock();
     try {
-      addresses = checked;
+      configured = checked;
+      addresses = GrpcTransportConfig.checked(config.node(), overlay.apply(checked));
       if (receiver != null && !closed) {
         connect();
       }
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * Opens connections from now on through the proxies that a detector names. Without one they are
+   * direct, whatever the JVM's settings are.
+   */
+  public void proxies(ProxyDetector detector) {
+    net.use(requireNonNull(detector, "detector"));
+  }
+
+  Net net() {
+    return net;
+  }
+
+  GrpcTransportConfig config() {
+    return config;
+  }
+
+  /**
+   * Lets a function change the addresses that were configured, now and whenever those are replaced.
+   */
+  void overlay(UnaryOperator<Map<Long, PeerAddress>> function) {
+    lock.lock();
+    try {
+      overlay = function;
+      peers(configured);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  Map<Long, PeerAddress> addresses() {
+    return addresses;
   }
 
   /** Updates {@link #peers} to {@link #addresses}. The caller holds the lock. */

@@ -81,7 +81,7 @@ record Handshake(String cluster, long node, int versionMin, int versionMax, bool
     if (to != node) {
       return PeerRefusal.OTHER_NODE;
     }
-    if (from == node || (authenticated && !named(call, from))) {
+    if (from == node || (authenticated && !named(call, GrpcTls.nameOf(cluster, from)))) {
       return PeerRefusal.CERTIFICATE;
     }
     int version = Math.min(versionMax, Integer.parseInt(range.group(2)));
@@ -90,11 +90,10 @@ record Handshake(String cluster, long node, int versionMin, int versionMax, bool
         : new Accepted(from, version);
   }
 
-  private boolean named(ServerCall<?, ?> call, long from) {
+  static boolean named(ServerCall<?, ?> call, String name) {
     SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     try {
-      return session != null
-          && NodeTrust.names(session.getPeerCertificates()[0], GrpcTls.nameOf(cluster, from));
+      return session != null && NodeTrust.names(session.getPeerCertificates()[0], name);
     } catch (SSLPeerUnverifiedException none) {
       return false; // Without a certificate the client is not authenticated.
     }

@@ -3,8 +3,11 @@ package io.quorate.raft.transport.grpc;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.grpc.HandlerRegistry;
 import io.grpc.ManagedChannel;
+import io.grpc.ProxyDetector;
 import io.grpc.Server;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -16,7 +19,6 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.raft.transport.TransportException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -38,6 +40,11 @@ final class Net {
   private static final int METADATA_BYTES_MAX = 8 << 10;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
+  /** gRPC's own detector follows the JVM's settings, which are meant for the web. */
+  static final ProxyDetector NO_PROXY = target -> null;
+
+  private volatile ProxyDetector proxies = NO_PROXY;
+  private volatile List<ServerServiceDefinition> services = List.of();
   private volatile GrpcTransportConfig config;
   private final @Nullable TlsContexts tls;
   private final Sockets sockets;
@@ -57,25 +64,36 @@ final class Net {
    */
   Net(GrpcTransportConfig config) {
     this.config = config;
-    this.tls = tls(config);
+    GrpcTls files = config.tls();
+    this.tls = files == null ? null : TlsContexts.of(files);
     String prefix = "quorate-raft-" + Long.toUnsignedString(config.node()) + "-";
     sockets = Sockets.of(config.nativeSockets());
     disk = pool(DISK_THREADS, prefix + "snapshot");
     names = pool(1, prefix + "names");
   }
 
-  private static @Nullable TlsContexts tls(GrpcTransportConfig config) {
-    GrpcTls files = config.tls();
-    if (files == null) {
-      return null;
-    }
-    try {
-      return new TlsContexts(files);
-    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-      throw new IllegalArgumentException(
-          "tls: %s (expected: readable PEM files with a matching key and certificate): %s"
-              .formatted(files, e),
-          e);
+  @Nullable TlsContexts tls() {
+    return tls;
+  }
+
+  void use(ProxyDetector detector) {
+    proxies = detector;
+  }
+
+  /** Serves these besides the transport's own, in place of those before. */
+  void serve(List<ServerServiceDefinition> more) {
+    services = more;
+  }
+
+  private final class MoreServices extends HandlerRegistry {
+    @Override
+    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
+        String name, @Nullable String authority) {
+      return services.stream()
+          .flatMap(service -> service.getMethods().stream())
+          .filter(method -> method.getMethodDescriptor().getFullMethodName().equals(name))
+          .findFirst()
+          .orElse(null);
     }
   }
 
@@ -138,7 +156,7 @@ final class Net {
   /**
    * Creates a connection, which opens with its first stream and does not reconnect by itself.
    *
-   * @throws IOException if the files of the certificate cannot be read any more
+   * @throws IOException if TLS cannot be set up
    * @throws IllegalStateException if this is closed
    */
   ManagedChannel open(long node, PeerAddress address, EventLoop loop) throws IOException {
@@ -148,6 +166,7 @@ final class Net {
             .channelType(sockets.client(), InetSocketAddress.class)
             .directExecutor()
             .offloadExecutor(names)
+            .proxyDetector(proxies)
             .disableRetry()
             .disableServiceConfigLookUp()
             .withOption(ChannelOption.TCP_NODELAY, true)
@@ -208,6 +227,7 @@ final class Net {
               .flowControlWindow(GrpcTransportConfig.WINDOW_BYTES)
               .maxInboundMetadataSize(METADATA_BYTES_MAX)
               .maxInboundMessageSize(inboundBytesMax())
+              .fallbackHandlerRegistry(new MoreServices())
               .addService(service);
       if (tls != null) {
         builder.sslContext(tls.server());

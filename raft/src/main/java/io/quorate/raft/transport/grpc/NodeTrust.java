@@ -20,7 +20,7 @@ final class NodeTrust extends X509ExtendedTrustManager {
 
   /**
    * @param authorities verifies that a trusted authority has issued the certificate
-   * @param name the node's name in its certificate
+   * @param name the node's name in its certificate; any that begins so if it ends with a slash
    */
   NodeTrust(X509TrustManager authorities, String name) {
     this.authorities = authorities;
@@ -29,16 +29,23 @@ final class NodeTrust extends X509ExtendedTrustManager {
 
   /** Whether a certificate has the name as a subject alternative name. */
   static boolean names(Certificate certificate, String name) {
-    if (!(certificate instanceof X509Certificate x509)) {
-      return false;
-    }
+    return names(certificate).stream()
+        .anyMatch(name.endsWith("/") ? each -> each.startsWith(name) : name::equals);
+  }
+
+  /** Its subject alternative names that are URIs. */
+  static List<String> names(Certificate certificate) {
     try {
-      Collection<List<?>> names = x509.getSubjectAlternativeNames();
-      return names != null
-          && names.stream()
-              .anyMatch(entry -> entry.get(0).equals(TYPE_URI) && entry.get(1).equals(name));
+      Collection<List<?>> names =
+          certificate instanceof X509Certificate x509 ? x509.getSubjectAlternativeNames() : null;
+      return names == null
+          ? List.of()
+          : names.stream()
+              .filter(entry -> entry.get(0).equals(TYPE_URI))
+              .map(entry -> String.valueOf(entry.get(1)))
+              .toList();
     } catch (CertificateParsingException unreadable) {
-      return false; // An unreadable certificate has no valid name.
+      return List.of(); // An unreadable certificate has no valid name.
     }
   }
 

@@ -25,8 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Peer {
   private final PeerContext context;
-  private final Lane control;
-  private final Lane entries;
+  private final PeerStream control;
+  private final PeerStream entries;
   private final Calls calls;
 
   /** The groups a snapshot is being sent for. */
@@ -35,9 +35,9 @@ final class Peer {
   Peer(PeerContext context) {
     int bytesMax = context.config().queueBytesMax();
     this.context = context;
-    this.entries = new Lane(context, Wire.ENTRIES, bytesMax, null);
+    this.entries = new PeerStream(context, Wire.ENTRIES, bytesMax, null);
     this.control =
-        new Lane(context, Wire.CONTROL, GrpcTransportConfig.CONTROL_BYTES_MAX, this::renew);
+        new PeerStream(context, Wire.CONTROL, GrpcTransportConfig.CONTROL_BYTES_MAX, this::renew);
     this.calls = new Calls(context, entries, bytesMax);
   }
 
@@ -55,7 +55,7 @@ final class Peer {
   }
 
   void send(int group, Message message) {
-    Lane lane =
+    PeerStream lane =
         switch (Traffic.of(message)) {
           case CONTROL -> control;
           case ENTRIES -> entries;

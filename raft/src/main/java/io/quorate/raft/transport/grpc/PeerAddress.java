@@ -2,6 +2,9 @@ package io.quorate.raft.transport.grpc;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * The address on which a node listens.
  *
@@ -10,6 +13,7 @@ import static java.util.Objects.requireNonNull;
  */
 public record PeerAddress(String host, int port) {
   private static final int PORT_MAX = 0xFFFF;
+  private static final Pattern TEXT = Pattern.compile("\\[?([\\w.:%-]{1,255})]?:([1-9]\\d{0,4})");
 
   public PeerAddress {
     requireNonNull(host, "host");
@@ -19,6 +23,19 @@ public record PeerAddress(String host, int port) {
     if (port < 0 || port > PORT_MAX) {
       throw new IllegalArgumentException("port: " + port + " (expected: 0.." + PORT_MAX + ")");
     }
+  }
+
+  /**
+   * Reads {@code HOST:PORT}; an IPv6 address may be in brackets.
+   *
+   * @throws IllegalArgumentException if it is something else, or the port is 0
+   */
+  public static PeerAddress parse(String text) {
+    Matcher parts = TEXT.matcher(text);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException("address: '" + text + "' (expected: HOST:PORT)");
+    }
+    return new PeerAddress(parts.group(1), Integer.parseInt(parts.group(2)));
   }
 
   @Override

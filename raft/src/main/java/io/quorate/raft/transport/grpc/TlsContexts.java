@@ -5,21 +5,32 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.quorate.core.tls.KeyPairs;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
+import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /** Converts {@link GrpcTls} to Netty's TLS contexts, which use the JDK's TLS. */
 final class TlsContexts {
+  record Identity(List<X509Certificate> chain, PrivateKey key) {}
+
+  private record ServerContext(
+      Identity identity, X509TrustManager authorities, SslContext context) {}
+
   private final GrpcTls tls;
-  private final X509TrustManager authorities;
+  private final ReloadedPem<Identity> identity;
+  private final ReloadedPem<X509TrustManager> authorities;
+  private volatile @Nullable ServerContext server;
 
   /**
    * @throws IOException if a file cannot be read
@@ -27,20 +38,46 @@ final class TlsContexts {
    */
   TlsContexts(GrpcTls tls) throws IOException, GeneralSecurityException {
     this.tls = tls;
-    this.authorities = authorities(tls);
-    server();
+    identity =
+        new ReloadedPem<>(List.of(tls.certificateChain(), tls.privateKey()), TlsContexts::identity);
+    authorities = new ReloadedPem<>(List.of(tls.trust()), files -> authorities(files.getFirst()));
   }
 
-  private static X509TrustManager authorities(GrpcTls tls)
+  /**
+   * Reads the files.
+   *
+   * @throws IllegalArgumentException if one is missing or invalid
+   */
+  static TlsContexts of(GrpcTls files) {
+    try {
+      return new TlsContexts(files);
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "tls: %s (expected: readable PEM files with a matching key and certificate): %s"
+              .formatted(files, e),
+          e);
+    }
+  }
+
+  private static Identity identity(List<? extends InputStream> files)
+      throws IOException, GeneralSecurityException {
+    Identity read = ReloadingSslContext.identity(files.get(0), files.get(1));
+    KeyPairs.requirePair(read.key, read.chain.getFirst().getPublicKey());
+    return read;
+  }
+
+  X509Certificate certificate() {
+    return identity.get().chain.getFirst();
+  }
+
+  private static X509TrustManager authorities(InputStream pem)
       throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
     store.load(null, null);
-    try (InputStream pem = Files.newInputStream(tls.trust())) {
-      int count = 0;
-      for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-        store.setCertificateEntry("authority-" + count++, each);
-      }
+    for (Certificate each : ReloadingSslContext.certificates(pem)) {
+      store.setCertificateEntry("authority-" + store.size(), each);
     }
+
     TrustManagerFactory factory =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     factory.init(store);
@@ -49,23 +86,44 @@ final class TlsContexts {
         return x509;
       }
     }
-    throw new GeneralSecurityException("trust: " + tls.trust() + " (expected: X.509)");
+    throw new GeneralSecurityException("trust: no manager (expected: one for X.509)");
   }
 
-  SslContext server() throws IOException {
-    SslContextBuilder builder =
-        SslContextBuilder.forServer(tls.certificateChain().toFile(), tls.privateKey().toFile())
-            .trustManager(authorities)
-            .clientAuth(tls.mutual() ? ClientAuth.REQUIRE : ClientAuth.NONE);
-    return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
+  SslContext server() {
+    return new ReloadingSslContext(this::latestServer);
+  }
+
+  /**
+   * A new context resumes no session of the one before, whose client may not be trusted any more.
+   */
+  private SslContext latestServer() {
+    Identity own = identity.get();
+    X509TrustManager trusted = authorities.get();
+    ServerContext latest = server;
+    if (latest == null || !latest.identity.equals(own) || !latest.authorities.equals(trusted)) {
+      SslContextBuilder builder =
+          SslContextBuilder.forServer(own.key, own.chain)
+              .trustManager(trusted)
+              .clientAuth(tls.mutual() ? ClientAuth.REQUIRE : ClientAuth.NONE);
+      try {
+        latest =
+            new ServerContext(
+                own, trusted, GrpcSslContexts.configure(builder, SslProvider.JDK).build());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      server = latest;
+    }
+    return latest.context;
   }
 
   /** For connections to one node. */
   SslContext client(String nodeName) throws IOException {
     SslContextBuilder builder =
-        SslContextBuilder.forClient().trustManager(new NodeTrust(authorities, nodeName));
+        SslContextBuilder.forClient().trustManager(new NodeTrust(authorities.get(), nodeName));
     if (tls.mutual()) {
-      builder.keyManager(tls.certificateChain().toFile(), tls.privateKey().toFile());
+      Identity own = identity.get();
+      builder.keyManager(own.key, own.chain);
     }
     return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
   }

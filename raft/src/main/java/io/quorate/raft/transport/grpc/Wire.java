@@ -43,6 +43,13 @@ final class Wire {
   static final MethodDescriptor<InputStream, ByteBuffer> ALIVE =
       sent("Alive", MethodDescriptor.MethodType.BIDI_STREAMING);
 
+  /** A request to the operator service and its answer, as JSON. */
+  static final MethodDescriptor<InputStream, ByteBuffer> OPERATE =
+      CALL.toBuilder().setFullMethodName("quorate.raft.Operator/Call").build();
+
+  static final MethodDescriptor<InputStream, ByteBuffer> HEALTH =
+      CALL.toBuilder().setFullMethodName("grpc.health.v1.Health/Check").build();
+
   /** The client's cluster. */
   static final Metadata.Key<String> CLUSTER = key("quorate-cluster");
 

@@ -7,7 +7,7 @@
  * io.quorate.raft.transport.grpc.PeerRefusal} is the reason why a node refuses a connection.
  *
  * <pre>
- *   send ─▶ Peer ─▶ Lane ─▶ FrameWriter ═══ gRPC ═══▶ FrameReader ─▶ InboundStream ─▶ receive
+ *   send ─▶ Peer ─▶ PeerStream ─▶ FrameWriter ═══ gRPC ═══▶ FrameReader ─▶ InboundStream ─▶ receive
  * </pre>
  */
 @NullMarked

@@ -1,13 +1,21 @@
 package io.quorate.raft.transport.grpc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.ManagedChannel;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.transport.Recorder;
 import io.quorate.raft.transport.TransportException;
 import io.quorate.testkit.tls.Certificates;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -123,5 +131,72 @@ class GrpcTlsTest {
   void a_server_with_the_certificate_of_another_node_is_not_talked_to() throws Exception {
     TransportException failure = asked(tls("one", true), tls("one", true));
     assertThat(failure).extracting(TransportException::mayHaveBeenDelivered).isEqualTo(false);
+  }
+
+  private static void replace(Path file, String by) throws IOException {
+    Files.write(file, Files.readAllBytes(folder.resolve(by)));
+  }
+
+  /** Whether a new connection of node 1 is served. */
+  private boolean isServed(String certificate) {
+    try (GrpcTransport client = start(1, tls(certificate, true), first)) {
+      return client
+          .call(0, 2, ByteBuffer.allocate(8))
+          .handle((answer, failed) -> failed == null)
+          .join();
+    }
+  }
+
+  @Test
+  void replaced_files_hold_for_new_connections_once_they_are_whole(@TempDir Path own)
+      throws Exception {
+    GrpcTls files = GrpcTls.mutual(own.resolve("crt"), own.resolve("key"), own.resolve("trust"));
+    replace(files.certificateChain(), "two.crt");
+    replace(files.privateKey(), "two.key");
+    replace(files.trust(), "one.crt");
+    two = start(2, files, second);
+    assertThat(isServed("stranger")).isFalse();
+
+    replace(files.certificateChain(), "elsewhere.crt");
+    String stranger = Files.readString(folder.resolve("stranger.crt"));
+    for (String half : List.of("", stranger + stranger.substring(0, 100))) {
+      Files.writeString(files.trust(), half);
+      assertThat(isServed("one")).isTrue();
+    }
+    Files.delete(files.trust());
+    assertThat(isServed("one")).isTrue();
+
+    replace(files.trust(), "stranger.crt");
+    assertThat(isServed("stranger")).isTrue();
+    assertThat(isServed("one")).isFalse();
+
+    replace(files.privateKey(), "elsewhere.key");
+    assertThat(isServed("stranger")).as("by a server that shows another name now").isFalse();
+  }
+
+  @Test
+  void the_operator_service_is_for_names_in_the_cluster_and_health_for_all_who_are_trusted()
+      throws Exception {
+    GrpcTransport node = start(2, tls("two", true), second);
+    two = node;
+    OperatorPort port = new OperatorPort(node);
+    Duration time = Duration.ofMinutes(1);
+    byte[] request = {7};
+    assertThatThrownBy(() -> OperatorCalls.call(port.address(), tls("one", true), request, time))
+        .hasMessageContaining("is off");
+    port.serve(same -> same, Map.of("", () -> false, "alive", () -> true));
+    assertThat(OperatorCalls.call(port.address(), tls("one", true), request, time))
+        .containsExactly(7);
+    GrpcTransport foreign = start(1, tls("elsewhere", true), first);
+    one = foreign;
+    ManagedChannel channel = foreign.net().open(2, port.address(), foreign.net().loop());
+    assertThatThrownBy(() -> OperatorCalls.call(channel, Wire.OPERATE, request, time))
+        .hasMessageContaining("no name in this cluster");
+    assertThat(OperatorCalls.call(channel, Wire.HEALTH, new byte[0], time)).containsExactly(8, 2);
+    assertThat(OperatorCalls.call(channel, Wire.HEALTH, "\n\5alive".getBytes(UTF_8), time))
+        .containsExactly(8, 1);
+    assertThatThrownBy(
+            () -> OperatorCalls.call(channel, Wire.HEALTH, "\n\1x".getBytes(UTF_8), time))
+        .hasMessageContaining("service: unknown");
   }
 }

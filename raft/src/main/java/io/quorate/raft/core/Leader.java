@@ -9,20 +9,18 @@ import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.Payload;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.progress.Progress;
-import io.quorate.raft.quorum.Ballots.Ballot;
-import io.quorate.raft.quorum.VoteResult;
 
 /**
  * The leader's part of the protocol. Created when an election is won, dropped when the term ends.
  */
-final class Leading {
+final class Leader {
   private final CoreState state;
   private final Reads reads;
   private final StartExchange starts;
   private final Lease lease;
   final Followers followers;
   private final Reconfiguration reconfiguration;
-  private final Handover handover;
+  private final LeadershipTransfer handover;
 
   /** The first entry of this term: reads and membership changes wait until it is committed. */
   private final long firstOfTerm;
@@ -40,13 +38,13 @@ final class Leading {
 
   private long seenAt;
 
-  Leading(CoreState state, Reads reads, StartExchange starts) {
+  Leader(CoreState state, Reads reads, StartExchange starts) {
     this.state = state;
     this.reads = reads;
     this.starts = starts;
     followers = new Followers(state, starts);
     lease = new Lease(state);
-    handover = new Handover(state, followers, lease);
+    handover = new LeadershipTransfer(state, followers, lease);
     reconfiguration = new Reconfiguration(state, followers);
     firstOfTerm = state.log.lastIndex() + 1;
     state.append(new Payload.NewTerm());
@@ -67,6 +65,8 @@ final class Leading {
       state.out.refused(TRANSFERRING);
     } else if (!state.log.membership().members().contains(state.self)) {
       state.out.refused(Refusal.NOT_LEADER);
+    } else if (followers.lackRoom()) {
+      state.out.refused(Refusal.NO_ROOM);
     } else if (waiting > 0
         && waiting + commands.sizeBytes() + EntryBatch.OVERHEAD_BYTES
             > state.config.uncommittedBytesMax()) {
@@ -247,13 +247,16 @@ final class Leading {
       return false;
     }
     state.heardNanos = state.now;
-    handover.toHigherPriority();
+    if (state.hasRoom) {
+      handover.toHigherPriority();
+    } else {
+      handover.toVoterWithRoom();
+    }
     return handover.tick();
   }
 
   private boolean hearsQuorum() {
-    return followers.quorum().vote(node -> followers.isActive(node) ? Ballot.YES : Ballot.NO)
-        == VoteResult.WON;
+    return followers.isQuorum(followers::isActive);
   }
 
   private void heartbeat() {

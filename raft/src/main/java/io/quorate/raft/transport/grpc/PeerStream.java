@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
  * message waits for a timer. An unreachable node costs one attempt per backoff interval, and none
  * while there are no messages for it.
  */
-final class Lane {
-  private static final Logger log = LoggerFactory.getLogger(Lane.class);
+final class PeerStream {
+  private static final Logger log = LoggerFactory.getLogger(PeerStream.class);
 
   /** A queued message, or one about starts if {@code message} is null. */
   private record Waiting(
@@ -105,7 +105,7 @@ final class Lane {
    * @param dead called on the loop when the connection does not answer any more; null to not probe
    *     it
    */
-  Lane(
+  PeerStream(
       PeerContext context,
       MethodDescriptor<InputStream, ByteBuffer> method,
       long bytesMax,
@@ -409,7 +409,7 @@ final class Lane {
 
     @Override
     public void onReady() {
-      ifCurrent(Lane.this::drain);
+      ifCurrent(PeerStream.this::drain);
     }
 
     @Override

@@ -5,10 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Leadership transfer (thesis §3.10): the leader refuses new proposals, brings the target up to
- * date and then tells it to campaign at once. Started by a request, by a disk that hangs, or
- * because a voter of higher priority has caught up.
+ * date and then tells it to campaign at once. Started by a request, by a disk that hangs or is
+ * full, or because a voter of higher priority has caught up.
  */
-final class Handover {
+final class LeadershipTransfer {
   private final CoreState state;
   private final Followers followers;
   private final Lease lease;
@@ -25,7 +25,7 @@ final class Handover {
    */
   private long nextAttempt;
 
-  Handover(CoreState state, Followers followers, Lease lease) {
+  LeadershipTransfer(CoreState state, Followers followers, Lease lease) {
     this.state = state;
     this.followers = followers;
     this.lease = lease;
@@ -106,8 +106,20 @@ final class Handover {
     if (to == 0
         && best != null
         && state.now - nextAttempt >= 0
-        && best.priority() > state.config.priority()
+        && best.priority() > state.priority()
         && best.match() == state.log.lastIndex()) {
+      start(best);
+    }
+  }
+
+  /** Only where the others can commit without this node; otherwise it stays, and serves reads. */
+  void toVoterWithRoom() {
+    Progress best =
+        followers.best(state.log.membership().voters().filter(followers::takesCommands));
+    if (to == 0
+        && best != null
+        && state.now - nextAttempt >= 0
+        && followers.isQuorum(followers::takesCommands)) {
       start(best);
     }
   }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Leadership that goes to another node on purpose. */
-class HandoverTest {
+class LeadershipTransferTest {
 
   /** Heartbeats go out and are answered by 2 and 3, for as long as it takes. */
   private static OneCore alive(OneCore leader, Duration time) {

@@ -5,7 +5,7 @@ import io.quorate.raft.log.SnapshotMark;
 import java.util.List;
 
 /** Handles the messages of the leader. */
-final class Following {
+final class Follower {
   private final CoreState state;
   private final StartExchange starts;
 
@@ -29,7 +29,7 @@ final class Following {
   /** Whether a message has shown that the leader knows this node's current boot. */
   private boolean known;
 
-  Following(CoreState state, StartExchange starts) {
+  Follower(CoreState state, StartExchange starts) {
     this.state = state;
     this.starts = starts;
     startTerm = state.term;

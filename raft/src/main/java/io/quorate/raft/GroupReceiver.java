@@ -1,0 +1,111 @@
+package io.quorate.raft;
+
+import io.quorate.raft.core.Message;
+import io.quorate.raft.core.StartMessage;
+import io.quorate.raft.internal.Lane;
+import io.quorate.raft.transport.Receiver;
+import io.quorate.raft.transport.SnapshotSink;
+import io.quorate.raft.transport.TransportException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Passes what the transport receives to the groups. */
+record GroupReceiver(Map<Integer, JoinedGroup> groups, Lane loop) implements Receiver {
+
+  @Override
+  public boolean receive(int group, long from, Message message) {
+    JoinedGroup joined = groups.get(group);
+    return joined == null || joined.runner().receive(from, message);
+  }
+
+  @Override
+  public void receiveTogether(Runnable passing) {
+    loop.lend(passing);
+  }
+
+  @Override
+  public void receiveStart(int group, long from, StartMessage message) {
+    JoinedGroup joined = groups.get(group);
+    if (joined != null) {
+      joined.runner().run(replica -> replica.receive(from, message));
+    }
+  }
+
+  @Override
+  public void unreachable(int group, long node) {
+    JoinedGroup joined = groups.get(group);
+    if (joined != null) {
+      joined.runner().run(replica -> replica.unreachable(node));
+    }
+  }
+
+  @Override
+  public SnapshotSink snapshot(int group, long from, Message.InstallSnapshot install) {
+    JoinedGroup joined = groups.get(group);
+    if (joined == null) {
+      return new NoSuchGroup(group);
+    }
+    return new Installing(joined, from, install, joined.stored().incoming(install));
+  }
+
+  @Override
+  public CompletableFuture<ByteBuffer> answer(int group, long from, ByteBuffer question) {
+    JoinedGroup joined = groups.get(group);
+    return joined == null
+        ? CompletableFuture.failedFuture(
+            new TransportException(false, "group %d is not on this node".formatted(group), null))
+        : joined.node().answer(question);
+  }
+
+  /** Stores a snapshot from the leader, then passes its message to the replica. */
+  private record Installing(
+      JoinedGroup joined, long from, Message.InstallSnapshot install, SnapshotSink sink)
+      implements SnapshotSink {
+    @Override
+    public long resumeAt() throws IOException {
+      return sink.resumeAt();
+    }
+
+    @Override
+    public void write(ByteBuffer bytes, long offset) throws IOException {
+      sink.write(bytes, offset);
+    }
+
+    @Override
+    public void complete() throws IOException {
+      sink.complete();
+      joined.runner().run(replica -> replica.receive(from, install));
+    }
+
+    @Override
+    public void abort() {
+      sink.abort();
+    }
+  }
+
+  private record NoSuchGroup(int group) implements SnapshotSink {
+    private IOException none() {
+      return new IOException("group %d is not on this node".formatted(group));
+    }
+
+    @Override
+    public long resumeAt() throws IOException {
+      throw none();
+    }
+
+    @Override
+    public void write(ByteBuffer bytes, long offset) throws IOException {
+      throw none();
+    }
+
+    @Override
+    public void complete() throws IOException {
+      throw none();
+    }
+
+    @Override
+    public void abort() {}
+  }
+}

@@ -1,0 +1,125 @@
+package io.quorate.raft;
+
+import io.quorate.core.wal.Disk;
+import io.quorate.core.wal.FileSystemDisk;
+import io.quorate.raft.log.SnapshotMark;
+import io.quorate.raft.membership.Membership;
+import io.quorate.raft.storage.RaftStore;
+import io.quorate.raft.storage.StoredReplica;
+import io.quorate.raft.storage.VoteLostException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/** Opens and deletes what a server's directory holds of each group. Thread-safe. */
+final class GroupStores {
+  private final RaftStore store;
+  private final Path directory;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Set<Integer> taken = new HashSet<>();
+
+  /** Opened before they were joined; a failure is kept for the one who joins. */
+  private final Map<Integer, Supplier<StoredReplica>> early = new HashMap<>();
+
+  GroupStores(RaftStore store, Path directory) {
+    this.store = store;
+    this.directory = directory;
+  }
+
+  static Path snapshots(Path directory, int group) {
+    return directory.resolve("snapshots-" + group);
+  }
+
+  /** For the node that joins a group. */
+  StoredReplica take(int group, Membership members) {
+    lock.lock();
+    try {
+      Supplier<StoredReplica> opened = early.remove(group);
+      taken.add(group);
+      return opened == null ? open(group, members) : opened.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private StoredReplica open(int group, Membership members) {
+    return StoredReplica.open(
+        store, group, SnapshotMark.beginning(members), snapshots(directory, group));
+  }
+
+  /**
+   * Opens the groups that were not joined, so that their entries can be moved; returns the bytes of
+   * those of each.
+   */
+  Map<Integer, Long> openUnjoined() {
+    lock.lock();
+    try {
+      Map<Integer, Long> bytes = new HashMap<>();
+      for (int group : store.groups()) {
+        if (!taken.contains(group)) {
+          bytes.put(group, openEarly(group));
+        }
+      }
+      return bytes;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private long openEarly(int group) {
+    try {
+      return early
+          .computeIfAbsent(
+              group,
+              first -> {
+                StoredReplica opened = open(group, Membership.NONE);
+                return () -> opened;
+              })
+          .get()
+          .restored()
+          .log()
+          .bytes();
+    } catch (VoteLostException lost) {
+      early.put(
+          group,
+          () -> {
+            throw lost;
+          });
+      return 0;
+    }
+  }
+
+  void drop(int group) {
+    lock.lock();
+    try {
+      store.drop(group, () -> delete(snapshots(directory, group)));
+      taken.remove(group);
+      early.remove(group);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static void delete(Path snapshots) {
+    if (!Files.isDirectory(snapshots)) {
+      return;
+    }
+    try {
+      Disk disk = new FileSystemDisk(snapshots);
+      for (String name : disk.list()) {
+        disk.delete(name);
+      }
+      disk.syncDirectory();
+      Files.delete(snapshots);
+    } catch (IOException e) {
+      throw new UncheckedIOException(snapshots + ": cannot be deleted: " + e, e);
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.quorate.raft;
+
+import io.quorate.raft.internal.GroupRunner;
+import io.quorate.raft.internal.Lane;
+import io.quorate.raft.internal.SnapshotExecutor;
+import io.quorate.raft.replica.Replica;
+import io.quorate.raft.replica.ReplicaConfig;
+import io.quorate.raft.storage.StoredReplica;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/** The parts of a group that runs on a server. */
+record JoinedGroup(
+    ReplicaConfig config,
+    RaftNode node,
+    GroupRunner runner,
+    StoredReplica stored,
+    Lane apply,
+    SnapshotExecutor snapshots,
+    Replica replica) {
+  /** Ends the threads of a stopped replica; returns false if one had to be left behind. */
+  boolean release(LongSupplier nanosLeft) {
+    // Always a moment: an idle thread need not be given up because another group has used the time.
+    boolean isApplied =
+        apply.closeWithin(Math.max(nanosLeft.getAsLong(), Duration.ofMillis(20).toNanos()));
+    if (!isApplied) {
+      replica.abandonStateMachine();
+      apply.interrupt();
+    }
+    boolean isWritten = snapshots.await(nanosLeft.getAsLong());
+    stored.closeSnapshots();
+    snapshots.abandon();
+    return isApplied && isWritten;
+  }
+}

@@ -1,0 +1,124 @@
+package io.quorate.raft.operator;
+
+import io.quorate.raft.Diagnostics;
+import io.quorate.raft.RaftServer;
+import io.quorate.raft.core.Status;
+import io.quorate.raft.membership.Membership;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node of a group, as it sees itself. Ids are decimal and unsigned.
+ *
+ * @param role "leader", "follower", "pre_candidate", "candidate" or "stopped"
+ * @param leader "0" if it knows none
+ * @param freeBytes on the disk of its log; -1 if that is not known
+ * @param hasRoom whether its log takes commands
+ * @param diskWaitMillis for how long its oldest write has not been durable
+ * @param inDoubt whether it may lack what it has acknowledged, and so does not vote
+ * @param stopped why it takes no part; {@code null} while it runs
+ * @param members by id: {@code voter}, {@code learner}, {@code joining} (votes once it has caught
+ *     up) or {@code leaving}
+ * @param formerVoters while voters change, those from before: a majority of them is needed too
+ * @param silentMillis the time since the last message of each node that it has heard from
+ * @param followers at the leader, how each gets entries: {@code replicate}, {@code probe}, {@code
+ *     snapshot} or {@code silent}
+ */
+public record NodeReport(
+    String id,
+    String role,
+    long term,
+    String leader,
+    long lastIndex,
+    long commitIndex,
+    long appliedIndex,
+    long snapshotIndex,
+    long freeBytes,
+    boolean hasRoom,
+    long diskWaitMillis,
+    boolean inDoubt,
+    @Nullable String stopped,
+    Map<String, String> members,
+    Set<String> formerVoters,
+    Map<String, Long> silentMillis,
+    Map<String, String> followers) {
+  static final String VOTER = "voter";
+  static final String LEARNER = "learner";
+  static final String JOINING = "joining";
+  static final String SILENT = "silent";
+
+  static NodeReport of(RaftServer server, Diagnostics node) {
+    Status status = node.status();
+    Membership membership = status.membership();
+    Map<String, String> members = new TreeMap<>();
+    Set<String> former = new TreeSet<>();
+    for (long id : membership.members().toArray()) {
+      members.put(text(id), kind(membership, id));
+      if (membership.quorum().outgoing().voters().contains(id)) {
+        former.add(text(id));
+      }
+    }
+    Map<String, Long> silences = new TreeMap<>();
+    node.silences().forEach((id, time) -> silences.put(text(id), time.toMillis()));
+    Map<String, String> followers = new TreeMap<>();
+    status
+        .followers()
+        .forEach(
+            each ->
+                followers.put(
+                    text(each.node()),
+                    each.active() && each.appeared() ? word(each.state()) : SILENT));
+    Throwable stopped = node.stopped();
+    return new NodeReport(
+        text(status.self()),
+        stopped == null ? word(status.role()) : "stopped",
+        status.hardState().term(),
+        text(status.leader()),
+        status.lastIndex(),
+        status.commitIndex(),
+        status.appliedIndex(),
+        status.snapshot().index(),
+        server.freeBytes(),
+        server.hasRoom(),
+        node.diskWait().toMillis(),
+        status.inDoubt(),
+        stopped == null ? null : stopped.toString(),
+        members,
+        former,
+        silences,
+        followers);
+  }
+
+  private static String kind(Membership membership, long id) {
+    if (membership.voters().contains(id)) {
+      return VOTER;
+    }
+    if (membership.promoting().contains(id)) {
+      return JOINING;
+    }
+    return membership.learners().contains(id) ? LEARNER : "leaving";
+  }
+
+  static String text(long id) {
+    return Long.toUnsignedString(id);
+  }
+
+  static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
+  }
+
+  boolean leads() {
+    return role.equals("leader");
+  }
+
+  Set<String> voters() {
+    return members.keySet().stream()
+        .filter(id -> VOTER.equals(members.get(id)))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+}

@@ -1,0 +1,141 @@
+package io.quorate.raft.operator;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.raft.RaftNode;
+import io.quorate.raft.RaftServer;
+import io.quorate.raft.operator.OperatorException.Reason;
+import io.quorate.raft.transport.grpc.OperatorPort;
+import io.quorate.raft.transport.grpc.PeerAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Asks this node and the others. Thread-safe; methods block. */
+record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook addresses) {
+  /** How long a consensus thread may take for a question; the network gets as much again. */
+  static final Duration ANSWER_TIME = Duration.ofSeconds(2);
+
+  long self() {
+    return server.config().node();
+  }
+
+  String nameOf(long node) {
+    return cluster + "/" + NodeReport.text(node);
+  }
+
+  RaftNode node(int group) {
+    RaftNode node = server.node(group);
+    if (node == null) {
+      throw new OperatorException(
+          Reason.REFUSED,
+          "group: %s is not joined on node %s (expected: one of %s)"
+              .formatted(
+                  group, NodeReport.text(self()), joined().stream().map(RaftNode::group).toList()));
+    }
+    return node;
+  }
+
+  List<RaftNode> joined() {
+    return server.nodes();
+  }
+
+  NodeReport own(int group) {
+    return NodeReport.of(
+        server,
+        TimeLimit.of(ANSWER_TIME)
+            .await(
+                node(group).diagnostics(),
+                "the consensus thread of node "
+                    + NodeReport.text(self())
+                    + " does not answer: check its disk"));
+  }
+
+  Reply call(long node, @Nullable PeerAddress address, Request request, Duration time) {
+    if (address == null) {
+      throw new OperatorException(
+          Reason.UNAVAILABLE, "the address of node " + NodeReport.text(node) + " is not known");
+    }
+    return Reply.of(
+        () ->
+            port.call(
+                node,
+                address,
+                Request.JSON.encode(request.to(nameOf(node), time)),
+                time.plus(ANSWER_TIME)));
+  }
+
+  NodeReport report(int group, long node, @Nullable PeerAddress address) {
+    return requireNonNull(
+        call(
+                node,
+                address,
+                new Request(Request.Command.REPORT, group, 0, null, false, 1, null, List.of()),
+                ANSWER_TIME)
+            .node());
+  }
+
+  /** Asks all members at once, and then those that only they know of. */
+  Survey survey(int group) {
+    NodeReport own = own(group);
+    Survey survey =
+        new Survey(
+            own.id(), new ConcurrentHashMap<>(Map.of(own.id(), own)), new ConcurrentHashMap<>());
+    Set<String> asked = new HashSet<>(Set.of(own.id()));
+    while (true) {
+      List<String> next = survey.best().members().keySet().stream().filter(asked::add).toList();
+      if (next.isEmpty()) {
+        return survey;
+      }
+      survey
+          .failures()
+          .putAll(
+              atOnce(
+                  next,
+                  id ->
+                      survey
+                          .answers()
+                          .put(NodeReport.text(id), report(group, id, addresses.all().get(id)))));
+    }
+  }
+
+  /** Tells nodes all addresses; returns those that have not taken them. */
+  Set<String> sendAddresses(Collection<String> to) {
+    Request request =
+        new Request(Request.Command.ADDRESSES, 0, 0, null, false, 1, null, addresses.entries());
+    return atOnce(
+            to,
+            id -> {
+              if (id != self()) {
+                call(id, addresses.all().get(id), request, ANSWER_TIME);
+              }
+            })
+        .keySet();
+  }
+
+  /** Returns the failures by id. */
+  private static Map<String, String> atOnce(Collection<String> ids, LongConsumer task) {
+    Map<String, String> failures = new ConcurrentHashMap<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (String id : ids) {
+        threads.execute(
+            () -> {
+              try {
+                task.accept(Long.parseUnsignedLong(id));
+              } catch (RuntimeException e) {
+                failures.put(id, String.valueOf(e.getMessage()));
+              }
+            });
+      }
+    }
+    return failures;
+  }
+}

@@ -1,0 +1,233 @@
+package io.quorate.raft.operator;
+
+import io.quorate.core.tx.codec.PayloadException;
+import io.quorate.raft.RaftNode;
+import io.quorate.raft.RaftServer;
+import io.quorate.raft.ServerConfig;
+import io.quorate.raft.operator.OperatorException.Reason;
+import io.quorate.raft.storage.SnapshotStore;
+import io.quorate.raft.transport.grpc.GrpcTransport;
+import io.quorate.raft.transport.grpc.OperatorPort;
+import io.quorate.raft.transport.grpc.PeerAddress;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets {@link RaftOperator} and {@code ./quorate raft} see and change the groups of a server, on
+ * the port of its transport. Start it on every node, before the groups are joined.
+ *
+ * <p><b>Access.</b> With mutual TLS a caller needs a certificate with a name in the cluster, such
+ * as {@code quorate://CLUSTER/operator}. Otherwise all who reach the port may give any command.
+ *
+ * <p><b>Health.</b> gRPC's health check answers for {@code alive} and {@code ready}; the empty name
+ * is {@code ready}.
+ *
+ * <p><b>Addresses</b> of added nodes are kept in the server's directory and passed on to all
+ * members, also to those that return later. Thread-safe; ends with its server.
+ */
+public final class OperatorService implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(OperatorService.class);
+
+  private final Nodes nodes;
+  private final LeaderCommands leader;
+  private final AddressGossip gossip;
+
+  private OperatorService(Nodes nodes) {
+    this.nodes = nodes;
+    leader = new LeaderCommands(nodes);
+    gossip = new AddressGossip(nodes);
+  }
+
+  /** Starts it for a server and the transport that the server was opened with. */
+  public static OperatorService start(RaftServer server, GrpcTransport transport) {
+    PeerAddress bound = new OperatorPort(transport).address();
+    try {
+      return start(
+          server,
+          transport,
+          InetAddress.getByName(bound.host()).isAnyLocalAddress()
+              ? new PeerAddress(InetAddress.getLocalHost().getHostName(), bound.port())
+              : bound);
+    } catch (UnknownHostException e) {
+      throw new IllegalArgumentException(
+          "bind: " + bound + " (expected: a host with a name, or an advertised address)", e);
+    }
+  }
+
+  /**
+   * The same for a node that others reach at another address than the one that it listens on.
+   *
+   * @param advertised for new nodes that are not configured with one for this node
+   */
+  public static OperatorService start(
+      RaftServer server, GrpcTransport transport, PeerAddress advertised) {
+    OperatorPort port = new OperatorPort(transport);
+    ServerConfig config = server.config();
+    AddressBook addresses =
+        new AddressBook(
+            config.directory(), port, config.node(), PeerAddress.parse(advertised.toString()));
+    OperatorService service =
+        new OperatorService(new Nodes(server, transport.cluster(), port, addresses));
+    port.serve(
+        service::answer,
+        Map.of("alive", service::isAlive, "ready", service::isReady, "", service::isReady));
+    Thread.ofVirtual().name("quorate-raft-addresses").start(service.gossip);
+    if (!port.isAuthenticated()) {
+      LOG.warn(
+          "raft.operator.unauthenticated address={}; all who reach it can remove nodes and drop"
+              + " groups",
+          port.address());
+    }
+    return service;
+  }
+
+  /** The commands, given in this process. */
+  public RaftOperator operator() {
+    return new RaftOperator((request, timeout) -> answer(request));
+  }
+
+  /**
+   * Whether the consensus thread answers and no group has stopped; otherwise a restart may help.
+   */
+  public boolean isAlive() {
+    return !nodes.server().isClosed()
+        && holdsForAll(node -> node.diagnostics().thenApply(now -> now.stopped() == null));
+  }
+
+  /** Whether it has groups, and in each knows a leader and has applied all that is committed. */
+  public boolean isReady() {
+    return !nodes.joined().isEmpty() && holdsForAll(OperatorService::isReady);
+  }
+
+  /** Reads only where there is a leader: others would pile up until there is one. */
+  private static CompletableFuture<Boolean> isReady(RaftNode node) {
+    return node.status()
+        .thenCompose(
+            now ->
+                now.leader() == 0 || now.inDoubt()
+                    ? CompletableFuture.completedFuture(false)
+                    : node.read(() -> true));
+  }
+
+  private boolean holdsForAll(Function<RaftNode, CompletableFuture<Boolean>> question) {
+    List<CompletableFuture<Boolean>> answers =
+        nodes.joined().stream()
+            .map(
+                node ->
+                    question
+                        .apply(node)
+                        .exceptionally(refused -> false)
+                        .completeOnTimeout(
+                            false, Nodes.ANSWER_TIME.toMillis(), TimeUnit.MILLISECONDS))
+            .toList();
+    return answers.stream().allMatch(CompletableFuture::join);
+  }
+
+  private byte[] answer(byte[] request) {
+    Reply reply;
+    try {
+      reply = answer(Request.JSON.decode(request));
+    } catch (OperatorException e) {
+      reply = Reply.failed(e.reason(), e);
+    } catch (PayloadException | IllegalArgumentException e) {
+      reply = Reply.failed(Reason.REFUSED, e);
+    }
+    return Reply.JSON.encode(reply);
+  }
+
+  private Reply answer(Request request) {
+    String self = nodes.nameOf(nodes.self());
+    if (request.recipient() != null && !request.recipient().equals(self)) {
+      throw new OperatorException(
+          Reason.REFUSED,
+          "address: node %s answers there (expected: %s)".formatted(self, request.recipient()));
+    }
+    int group = request.group();
+    TimeLimit time = TimeLimit.of(Duration.ofMillis(request.timeoutMillis()));
+    return switch (request.command()) {
+      case STATUS ->
+          new Reply(null, "", null, nodes.survey(group).report(group, nodes.addresses().all()));
+      case REPORT -> new Reply(null, "", nodes.own(group), null);
+      case ADDRESSES -> {
+        nodes.addresses().merge(request.addresses());
+        yield Reply.done("");
+      }
+      case SNAPSHOT -> logged(request, snapshot(group, time));
+      case DROP -> logged(request, drop(group, request.acceptsRisk()));
+      case ADD, ADD_LEARNER, REMOVE, PROMOTE, TRANSFER ->
+          logged(request, leader.run(request, time));
+    };
+  }
+
+  private static Reply logged(Request request, String done) {
+    LOG.info(
+        "raft.operator.done command={} group={} acceptsRisk={} result={}",
+        request.command(),
+        request.group(),
+        request.acceptsRisk(),
+        ReportText.line(done));
+    return Reply.done(done);
+  }
+
+  /** After a read, where there is a leader: a backup should have all that was acknowledged. */
+  private String snapshot(int group, TimeLimit time) {
+    RaftNode node = nodes.node(group);
+    boolean isCurrent =
+        time.await(isReady(node), "this node has not caught up with its leader: see status");
+    NodeReport own = nodes.own(group);
+    if (own.appliedIndex() == 0 && !isCurrent) {
+      throw new OperatorException(
+          Reason.REFUSED,
+          "group: " + group + " has applied nothing on this node (expected: a state to save)");
+    }
+    node.snapshot();
+    String late =
+        "the snapshot is not written yet; if it has failed, the node has logged"
+            + " raft.snapshot.failed";
+    time.until(() -> nodes.own(group).snapshotIndex() >= own.appliedIndex(), late);
+    return nodes
+        .server()
+        .snapshotDirectory(group)
+        .resolve(SnapshotStore.fileName(time.await(node.status(), late).snapshot()))
+        .toAbsolutePath()
+        .toString();
+  }
+
+  private String drop(int group, boolean acceptsRisk) {
+    RaftServer server = nodes.server();
+    String self = NodeReport.text(nodes.self());
+    if (!server.groups().contains(group)) {
+      throw new OperatorException(
+          Reason.REFUSED, "group: %s (expected: one of %s)".formatted(group, server.groups()));
+    }
+    if (!acceptsRisk
+        && (server.node(group) == null || !isOutside(nodes.survey(group).best(), self))) {
+      throw new OperatorException(
+          Reason.UNSAFE,
+          "no leader says that group %s does without node %s: remove the node first, or use --risk-losing-data"
+              .formatted(group, self));
+    }
+    server.drop(group);
+    return "group " + group + " is dropped on node " + self;
+  }
+
+  private static boolean isOutside(NodeReport best, String self) {
+    return best.members().isEmpty()
+        || (best.leads() && !best.id().equals(self) && !best.members().containsKey(self));
+  }
+
+  /** Takes no further calls; the server goes on. */
+  @Override
+  public void close() {
+    gossip.stop();
+    nodes.port().close();
+  }
+}

@@ -1,0 +1,59 @@
+package io.quorate.raft.operator;
+
+import io.quorate.core.tx.codec.Codec;
+import io.quorate.raft.replica.ReplicaConfig;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to an operator service; on the wire it is JSON.
+ *
+ * @param node that the command is about; 0 for none
+ * @param acceptsRisk whether it is carried out although it is unsafe
+ * @param recipient from another node: whom that one means, as {@code CLUSTER/ID}. Such a request is
+ *     not forwarded
+ * @param addresses for {@link Command#ADDRESSES}
+ */
+record Request(
+    Command command,
+    int group,
+    long node,
+    @Nullable String address,
+    boolean acceptsRisk,
+    long timeoutMillis,
+    @Nullable String recipient,
+    List<AddressBook.Entry> addresses) {
+  static final Codec<Request> JSON = Codec.json(Request.class);
+  static final Duration TIMEOUT_MAX = Duration.ofDays(1);
+
+  /** The last two pass between nodes only. */
+  enum Command {
+    STATUS,
+    ADD,
+    ADD_LEARNER,
+    REMOVE,
+    PROMOTE,
+    TRANSFER,
+    SNAPSHOT,
+    DROP,
+    REPORT,
+    ADDRESSES
+  }
+
+  Request {
+    if (group < 0 || group > ReplicaConfig.GROUP_MAX) {
+      throw new IllegalArgumentException(
+          "group: " + group + " (expected: 0.." + ReplicaConfig.GROUP_MAX + ")");
+    }
+    if (timeoutMillis < 1 || timeoutMillis > TIMEOUT_MAX.toMillis()) {
+      throw new IllegalArgumentException(
+          "timeout: " + timeoutMillis + " ms (expected: 1 ms to 1 day)");
+    }
+  }
+
+  Request to(String itsRecipient, Duration left) {
+    return new Request(
+        command, group, node, address, acceptsRisk, left.toMillis(), itsRecipient, addresses);
+  }
+}

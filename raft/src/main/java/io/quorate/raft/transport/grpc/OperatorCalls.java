@@ -1,0 +1,132 @@
+package io.quorate.raft.transport.grpc;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.quorate.raft.transport.TransportException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls to an operator service, each on a connection of its own: they are rare, and must not wait
+ * for a backoff.
+ */
+public final class OperatorCalls {
+  private OperatorCalls() {}
+
+  /**
+   * Calls a node from outside, and waits.
+   *
+   * @param tls with a certificate that has a name in the node's cluster; {@code null} for none
+   * @throws TransportException if no answer comes
+   */
+  public static byte[] call(
+      PeerAddress address, @Nullable GrpcTls tls, byte[] request, Duration timeout) {
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forAddress(address.host(), address.port())
+            .proxyDetector(Net.NO_PROXY)
+            .disableServiceConfigLookUp();
+    ManagedChannel channel =
+        (tls == null ? builder.usePlaintext() : builder.sslContext(context(tls))).build();
+    try {
+      return call(channel, Wire.OPERATE, request, timeout);
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private static SslContext context(GrpcTls tls) {
+    TlsContexts contexts = TlsContexts.of(tls);
+    String name =
+        NodeTrust.names(contexts.certificate()).stream()
+            .filter(each -> each.matches("quorate://[^/]+/[^/]+"))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "tls: %s (expected: a certificate with a name such as URI:quorate://CLUSTER/operator)"
+                            .formatted(tls.certificateChain())));
+    try {
+      return contexts.client(name.substring(0, name.lastIndexOf('/') + 1));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static byte[] call(
+      ManagedChannel channel,
+      MethodDescriptor<InputStream, ByteBuffer> method,
+      byte[] request,
+      Duration timeout) {
+    AtomicBoolean sent = new AtomicBoolean();
+    CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
+    CompletableFuture<Status> end = new CompletableFuture<>();
+    ClientCall<InputStream, ByteBuffer> call =
+        channel.newCall(
+            method,
+            CallOptions.DEFAULT
+                .withDeadlineAfter(timeout)
+                .withStreamTracerFactory(new Calls.Tracing(sent)));
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(ByteBuffer message) {
+            answer.complete(message);
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            end.complete(status);
+          }
+        },
+        new Metadata());
+    call.request(1);
+    call.sendMessage(new ByteArrayInputStream(request));
+    call.halfClose();
+    // gRPC's own timer ends with the threads of a transport that is closed.
+    Status status =
+        end.completeOnTimeout(
+                Status.DEADLINE_EXCEEDED, timeout.plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS)
+            .join();
+    if (status.isOk() && answer.isDone()) {
+      return bytes(answer.join());
+    }
+    boolean isRefused =
+        status.getCode() == Status.Code.UNIMPLEMENTED
+            || status.getCode() == Status.Code.PERMISSION_DENIED;
+    throw new TransportException(
+        sent.get() && !isRefused, channel.authority() + ": " + words(status), status.getCause());
+  }
+
+  private static String words(Status status) {
+    Throwable cause = status.getCause();
+    return switch (status.getCode()) {
+      case UNIMPLEMENTED -> "its operator service is off";
+      case DEADLINE_EXCEEDED -> "no answer in time";
+      default ->
+          cause == null
+              ? String.valueOf(status.getDescription())
+              : Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    };
+  }
+
+  static byte[] bytes(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.get(bytes);
+    return bytes;
+  }
+}

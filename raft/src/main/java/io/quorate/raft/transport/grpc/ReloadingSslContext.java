@@ -1,0 +1,63 @@
+package io.quorate.raft.transport.grpc;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSessionContext;
+
+/** A server's context that begins each connection with the latest one. */
+final class ReloadingSslContext extends SslContext {
+  private final Supplier<SslContext> latest;
+
+  ReloadingSslContext(Supplier<SslContext> latest) {
+    this.latest = latest;
+  }
+
+  /** Netty shows its readers of PEM to subclasses only. */
+  static TlsContexts.Identity identity(InputStream certificates, InputStream key)
+      throws IOException, GeneralSecurityException {
+    return new TlsContexts.Identity(certificates(certificates), toPrivateKey(key, null));
+  }
+
+  static List<X509Certificate> certificates(InputStream pem) throws GeneralSecurityException {
+    return List.of(toX509Certificates(pem));
+  }
+
+  @Override
+  public boolean isClient() {
+    return false;
+  }
+
+  @Override
+  public List<String> cipherSuites() {
+    return latest.get().cipherSuites();
+  }
+
+  @Override
+  @SuppressWarnings("deprecation") // Abstract, and gRPC asks it for HTTP/2.
+  public io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator
+      applicationProtocolNegotiator() {
+    return latest.get().applicationProtocolNegotiator();
+  }
+
+  @Override
+  public SSLEngine newEngine(ByteBufAllocator allocator) {
+    return latest.get().newEngine(allocator);
+  }
+
+  @Override
+  public SSLEngine newEngine(ByteBufAllocator allocator, String host, int port) {
+    return latest.get().newEngine(allocator, host, port);
+  }
+
+  @Override
+  public SSLSessionContext sessionContext() {
+    return latest.get().sessionContext();
+  }
+}

@@ -1,0 +1,105 @@
+package io.quorate.raft;
+
+import io.quorate.core.wal.Disk;
+import io.quorate.core.wal.DiskFile;
+import io.quorate.core.wal.FileSystemDisk;
+import io.quorate.core.wal.ForwardingDisk;
+import io.quorate.core.wal.WalConfig;
+import io.quorate.raft.core.CoreConfig;
+import io.quorate.raft.membership.Membership;
+import io.quorate.raft.operator.OperatorService;
+import io.quorate.raft.replica.ReplicaConfig;
+import io.quorate.raft.storage.RaftStoreConfig;
+import io.quorate.raft.transport.grpc.GrpcTls;
+import io.quorate.raft.transport.grpc.GrpcTransport;
+import io.quorate.raft.transport.grpc.GrpcTransportConfig;
+import io.quorate.raft.transport.grpc.PeerAddress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The service of the manual. It adds 1 again and again, and appends each sum that it is told, with
+ * the time, to the file {@code acks}.
+ */
+final class ManualNode {
+  private ManualNode() {}
+
+  /** Full while its directory has a file {@code ballast}, slow while it has one {@code slow}. */
+  private record FaultyDisk(Disk disk, Path directory) implements ForwardingDisk {
+    @Override
+    public long usableBytes() throws IOException {
+      return Files.exists(directory.resolve("ballast")) ? 0 : disk.usableBytes();
+    }
+
+    @Override
+    public DiskFile open(String name) throws IOException {
+      return new SlowFile(disk.open(name), directory.resolve("slow"));
+    }
+  }
+
+  private record SlowFile(DiskFile file, Path sign) implements ForwardingDisk.ForwardingFile {
+    @Override
+    public void force() throws IOException {
+      LockSupport.parkNanos(Files.exists(sign) ? 100_000_000 : 0);
+      file.force();
+    }
+  }
+
+  /** Takes the process id of its shell, its own id, and the addresses of all nodes from 1 on. */
+  public static void main(String[] arguments) throws IOException {
+    ProcessHandle shell = ProcessHandle.of(Long.parseLong(arguments[0])).orElseThrow();
+    int self = Integer.parseInt(arguments[1]);
+    Map<Long, PeerAddress> founders = new HashMap<>();
+    for (int id = 1; id <= 3 && self <= 3; id++) {
+      founders.put((long) id, PeerAddress.parse(arguments[1 + id]));
+    }
+    GrpcTransport transport =
+        new GrpcTransport(
+            GrpcTransportConfig.builder("counters", self, PeerAddress.parse(arguments[1 + self]))
+                .peers(founders)
+                .tls(
+                    GrpcTls.mutual(
+                        Path.of(self + ".pem"), Path.of(self + ".key"), Path.of("ca.pem")))
+                .build());
+    Path directory = Path.of("node-" + self);
+    RaftServer server =
+        RaftServer.open(
+            ServerConfig.of(self, directory),
+            new RaftStoreConfig(WalConfig.defaults().segmentBytes(64 << 10), 1 << 20),
+            new FaultyDisk(new FileSystemDisk(directory.resolve("log")), directory),
+            transport);
+    OperatorService.start(server, transport);
+    RaftNode node =
+        server.join(
+            ReplicaConfig.of(CoreConfig.builder(self).retainBytesMax(8 << 10).build(), 0)
+                .snapshotBytes(64 << 10)
+                .commandBytesMax(4 << 10),
+            self <= 3 ? Membership.of(1, 2, 3) : Membership.NONE,
+            new Counter());
+    Runtime.getRuntime().addShutdownHook(new Thread(server::close));
+    Files.writeString(Path.of("up-" + self), "");
+    while (shell.isAlive()) {
+      var unused = node.propose(new byte[1_000]); // Adds nothing, and fills the log.
+      byte[] sum =
+          node.propose(Counter.bytes(1))
+              .orTimeout(1, TimeUnit.SECONDS)
+              .exceptionally(failed -> new byte[0])
+              .join();
+      if (sum.length > 0) {
+        Files.writeString(
+            Path.of("acks"),
+            ByteBuffer.wrap(sum).getLong() + " " + System.nanoTime() / 1_000_000 + "\n",
+            StandardOpenOption.APPEND);
+      }
+      LockSupport.parkNanos(100_000_000);
+    }
+    Runtime.getRuntime().halt(0);
+  }
+}

@@ -1,0 +1,220 @@
+package io.quorate.raft;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.wal.Disk;
+import io.quorate.core.wal.FileSystemDisk;
+import io.quorate.core.wal.ForwardingDisk;
+import io.quorate.core.wal.WalConfig;
+import io.quorate.raft.core.CoreConfig;
+import io.quorate.raft.membership.Membership;
+import io.quorate.raft.replica.ReplicaConfig;
+import io.quorate.raft.storage.RaftStoreConfig;
+import io.quorate.raft.transport.local.LocalNetwork;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Groups that share a server's log: quiet ones, dropped ones, and those whose code hangs. */
+@Timeout(120)
+final class SharedLogTest {
+  private static final int RETAINED = 2 << 20;
+  private static final RaftStoreConfig STORAGE =
+      new RaftStoreConfig(WalConfig.defaults().segmentBytes(256 << 10), 0);
+
+  @TempDir Path root;
+
+  /** A counter whose snapshots are written by the test. */
+  private record Viewed(Counter counter, StateMachine.View snapshot) implements StateMachine {
+    @Override
+    public byte[] apply(long index, ByteBuffer command) {
+      return counter.apply(index, command);
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+      counter.restore(in);
+    }
+  }
+
+  private RaftServer open() {
+    return RaftServer.open(ServerConfig.of(1, root), STORAGE, new LocalNetwork().transport(1));
+  }
+
+  private static RaftNode join(RaftServer server, int group, StateMachine machine) {
+    CoreConfig core =
+        CoreConfig.builder(1)
+            .retainBytesMax(group == 0 ? RETAINED : 1 << 30)
+            .diskStallLimit(Duration.ofMinutes(1))
+            .build();
+    RaftNode node =
+        server.join(
+            ReplicaConfig.of(core, group)
+                .commandBytesMax(32 << 10)
+                .snapshotBytes(core.retainBytesMax() / 4),
+            Membership.of(1),
+            machine);
+    node.campaign();
+    Group.get(node.read(() -> 0));
+    return node;
+  }
+
+  private static long add(RaftNode node, long number) {
+    return ByteBuffer.wrap(Group.get(node.propose(Counter.bytes(number)))).getLong();
+  }
+
+  private static void write(RaftNode node, int bytes) {
+    for (int left = bytes; left > 0; left -= 16 << 10) {
+      Group.get(node.propose(new byte[16 << 10]));
+    }
+  }
+
+  private long bytesIn(String directory) {
+    return Arrays.stream(requireNonNull(root.resolve(directory).toFile().listFiles()))
+        .mapToLong(File::length)
+        .sum();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"joined,0", "joined,900000", "failing,900000", "unjoined,0", "unjoined,900000"})
+  void a_quiet_group_pins_nothing_and_keeps_its_state(String kind, int bytes) {
+    try (RaftServer server = open()) {
+      RaftNode quiet = join(server, 1, new Counter());
+      assertThat(add(quiet, 7)).isEqualTo(7);
+      write(quiet, bytes);
+    }
+    try (RaftServer server = open()) {
+      if (!kind.equals("unjoined")) {
+        join(
+            server,
+            1,
+            kind.equals("joined")
+                ? new Counter()
+                : new Viewed(
+                    new Counter(),
+                    out -> {
+                      throw new IOException("no snapshots");
+                    }));
+      }
+      write(join(server, 0, new Counter()), 6 * RETAINED);
+      Group.until("a short log", () -> bytesIn("log") <= 3 * RETAINED);
+      if (kind.equals("unjoined")) {
+        assertThat(add(join(server, 1, new Counter()), 0)).isEqualTo(7);
+      }
+    }
+    try (RaftServer server = open()) {
+      assertThat(add(join(server, 1, new Counter()), 0)).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void a_dropped_group_refuses_its_callers_and_leaves_nothing() {
+    try (RaftServer server = open()) {
+      RaftNode dropped = join(server, 1, new Counter());
+      assertThat(add(dropped, 7)).isEqualTo(7);
+      dropped.snapshot();
+      write(dropped, 2 * RETAINED);
+      assertThat(add(join(server, 0, new Counter()), 3)).isEqualTo(3);
+      assertThat(server.drop(1)).isTrue();
+      assertThat(server.drop(1)).isFalse();
+      assertThatThrownBy(() -> add(dropped, 1))
+          .isInstanceOf(RaftException.Stopped.class)
+          .hasMessageContaining("dropped");
+      assertThat(root.resolve("snapshots-1")).doesNotExist();
+      assertThat(bytesIn("log")).isLessThan(RETAINED);
+      assertThat(add(join(server, 1, new Counter()), 1)).isEqualTo(1);
+    }
+    try (RaftServer server = open()) {
+      assertThat(add(join(server, 0, new Counter()), 0)).isEqualTo(3);
+      assertThat(add(join(server, 1, new Counter()), 0)).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void a_drop_frees_the_log_behind_the_entries_of_a_quiet_group() {
+    try (RaftServer server = open()) {
+      join(server, 0, new Counter());
+      write(join(server, 1, new Counter()), 2 * RETAINED);
+      assertThat(server.drop(1)).isTrue();
+      Group.until("a short log", () -> bytesIn("log") < RETAINED);
+    }
+  }
+
+  @Test
+  void code_that_ignores_interrupts_is_left_behind_and_writes_nothing() {
+    CompletableFuture<Thread> writer = new CompletableFuture<>();
+    CompletableFuture<Boolean> goOn =
+        new CompletableFuture<Boolean>().completeOnTimeout(false, 40, TimeUnit.SECONDS);
+    try (RaftServer server = open()) {
+      RaftNode node =
+          join(
+              server,
+              1,
+              new Viewed(
+                  new Counter(),
+                  out -> {
+                    writer.complete(Thread.currentThread());
+                    goOn.join();
+                    Thread.interrupted();
+                    out.write(new byte[2 << 20]);
+                  }));
+      assertThat(add(node, 7)).isEqualTo(7);
+      node.snapshot();
+      Group.get(writer);
+      RaftNode other = join(server, 0, new Counter());
+      other.snapshot();
+      Group.until(
+          "a snapshot of another group", () -> Group.get(other.status()).snapshot().index() > 0);
+      other.execute(goOn::join);
+    }
+    long written = bytesIn("snapshots-1");
+    assertThat(goOn.complete(true)).as("still hangs").isTrue();
+    Group.until("the end of the writer", () -> !writer.join().isAlive());
+    assertThat(bytesIn("snapshots-1")).isEqualTo(written);
+    try (RaftServer server = open()) {
+      assertThat(add(join(server, 1, new Counter()), 0)).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void a_drop_frees_a_full_disk_on_which_no_snapshot_can_be_written() {
+    record Small(Disk disk, LongSupplier used) implements ForwardingDisk {
+      @Override
+      public long usableBytes() {
+        return used.getAsLong() > RETAINED ? 0 : 1L << 40;
+      }
+    }
+    Disk disk = new Small(new FileSystemDisk(root.resolve("log")), () -> bytesIn("log"));
+    try (RaftServer server =
+        RaftServer.open(ServerConfig.of(1, root), STORAGE, disk, new LocalNetwork().transport(1))) {
+      RaftNode quiet =
+          join(
+              server,
+              0,
+              new Viewed(
+                  new Counter(),
+                  out -> {
+                    throw new IOException("No space left on device");
+                  }));
+      assertThatThrownBy(() -> write(join(server, 1, new Counter()), 2 * RETAINED))
+          .hasMessageContaining("NO_ROOM");
+      assertThat(server.drop(1)).isTrue();
+      Group.until("room", server::hasRoom);
+      assertThat(add(quiet, 7)).isEqualTo(7);
+    }
+  }
+}

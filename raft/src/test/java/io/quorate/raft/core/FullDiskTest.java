@@ -1,0 +1,63 @@
+package io.quorate.raft.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.raft.membership.Membership;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Nodes whose disks take no commands. */
+class FullDiskTest {
+  private static final int FULL = CoreState.NO_ROOM;
+
+  /**
+   * Two seconds in which nodes 2 and 3 answer with these priorities; returns whom it told to
+   * campaign.
+   */
+  private static List<String> told(OneCore leader, int second, int third) {
+    for (int round = 2; round < 22; round++) {
+      leader
+          .tick(OneCore.HEARTBEAT)
+          .receive(2, new Message.HeartbeatAck(1, round, second))
+          .receive(3, new Message.HeartbeatAck(1, round, third));
+    }
+    return leader.take().stream().filter(line -> line.contains("TimeoutNow")).toList();
+  }
+
+  private static OneCore full() {
+    OneCore leader = OneCore.with(Membership.of(1, 2, 3), config -> config.priority(9)).ready();
+    leader.core.room(false);
+    return leader;
+  }
+
+  @Test
+  void a_leader_without_room_hands_over_whatever_its_priority() {
+    assertThat(told(full(), 0, 1)).containsExactly("to 3: TimeoutNow[term=1]");
+  }
+
+  @Test
+  void it_stays_where_the_others_could_commit_nothing() {
+    assertThat(told(full(), FULL, FULL)).isEmpty();
+    assertThat(told(full(), 0, FULL)).isEmpty();
+  }
+
+  @Test
+  void a_follower_tells_its_priority_only_while_it_has_room() {
+    OneCore node = OneCore.with(Membership.of(1, 2, 3), config -> config.priority(9));
+    node.core.room(false);
+    assertThat(node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().take())
+        .contains("to 2: " + new Message.HeartbeatAck(1, 1, FULL));
+    node.core.room(true);
+    assertThat(node.receive(2, new Message.Heartbeat(1, 2, 0)).take())
+        .contains("to 2: " + new Message.HeartbeatAck(1, 2, 9));
+  }
+
+  @Test
+  void commands_are_refused_while_a_majority_is_full() {
+    OneCore leader = OneCore.of(1, 2, 3).ready();
+    assertThat(told(leader, FULL, FULL)).isEmpty();
+    assertThat(leader.propose(1).take()).containsExactly("refused NO_ROOM");
+    assertThat(told(leader, FULL, 0)).isEmpty();
+    assertThat(leader.propose(1).take()).containsExactly("#3 append 1/2");
+  }
+}

@@ -1,0 +1,205 @@
+package io.quorate.raft.operator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.wal.WalConfig;
+import io.quorate.raft.RaftNode;
+import io.quorate.raft.RaftServer;
+import io.quorate.raft.ServerConfig;
+import io.quorate.raft.StateMachine;
+import io.quorate.raft.core.CoreConfig;
+import io.quorate.raft.membership.Membership;
+import io.quorate.raft.replica.ReplicaConfig;
+import io.quorate.raft.storage.RaftStoreConfig;
+import io.quorate.raft.transport.grpc.GrpcTransport;
+import io.quorate.raft.transport.grpc.GrpcTransportConfig;
+import io.quorate.raft.transport.grpc.PeerAddress;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Commands to nodes on loopback: mostly those that must be refused. */
+@Timeout(180)
+final class OperatorToolTest {
+  private record Node(RaftServer server, OperatorService service, PeerAddress address) {}
+
+  private static final class Stateless implements StateMachine {
+    @Override
+    public byte[] apply(long index, ByteBuffer command) {
+      throw new IllegalStateException("broken\u001b[2J");
+    }
+
+    @Override
+    public View snapshot() {
+      return out -> {};
+    }
+
+    @Override
+    public void restore(InputStream in) {}
+  }
+
+  @TempDir Path root;
+  private final Map<Integer, Node> nodes = new HashMap<>();
+
+  @AfterEach
+  void close() {
+    nodes.values().forEach(node -> node.server.close());
+  }
+
+  private Node node(int id) {
+    return requireNonNull(nodes.get(id));
+  }
+
+  private void start(int id, Membership members) {
+    GrpcTransport transport =
+        new GrpcTransport(
+            GrpcTransportConfig.builder("test", id, new PeerAddress("127.0.0.1", 0)).build());
+    RaftServer server =
+        RaftServer.open(
+            ServerConfig.of(id, root.resolve("node-" + id)).handoverPatience(Duration.ZERO),
+            new RaftStoreConfig(WalConfig.defaults().segmentBytes(1 << 20), 0),
+            transport);
+    nodes.put(
+        id,
+        new Node(
+            server,
+            OperatorService.start(server, transport),
+            new PeerAddress("127.0.0.1", transport.port())));
+    CoreConfig core =
+        CoreConfig.builder(id)
+            .electionTimeout(Duration.ofSeconds(5))
+            .diskStallLimit(Duration.ofMinutes(1))
+            .build();
+    RaftNode node =
+        server.join(ReplicaConfig.of(core, 0).commandBytesMax(1024), members, new Stateless());
+    if (!members.voters().isEmpty()) {
+      node.campaign();
+      node.read(() -> 0).join();
+    }
+  }
+
+  private void startThree() {
+    start(1, Membership.of(1));
+    for (int id = 2; id <= 3; id++) {
+      start(id, Membership.NONE);
+      assertThat(run("add @1 --node " + id + " --at @" + id))
+          .isEqualTo("0 node " + id + " is a voter");
+    }
+    assertThat(run("status @3 --wait"))
+        .startsWith("0 group 0: node 1 leads, healthy; failures tolerated: 1");
+  }
+
+  /** The exit code and the output; {@code @N} is the address of a node. */
+  private String run(String command) {
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(printed, true, UTF_8);
+    List<String> words =
+        Stream.of(command.split(" ", -1))
+            .map(
+                word ->
+                    word.startsWith("@")
+                        ? node(Integer.parseInt(word.substring(1))).address.toString()
+                        : word)
+            .toList();
+    return OperatorTool.run(words, Map.of(), out, out) + " " + printed.toString(UTF_8).strip();
+  }
+
+  @Test
+  void what_would_cost_the_majority_or_data_needs_a_flag_that_says_so() {
+    startThree();
+    node(3).server.close();
+    assertThat(run("status @2"))
+        .startsWith("1 ")
+        .contains("1 of 3 voters unreachable for", "the next failure stops this group");
+    assertThat(run("remove @2 --node 2 --timeout 20"))
+        .startsWith("1 raft: unsafe")
+        .contains("only [1] of the voters [1, 3]", "--risk-losing-quorum");
+    assertThat(run("transfer @2 --node 3")).startsWith("1 raft: refused").contains("one of [2]");
+    assertThat(run("drop @2")).startsWith("1 raft: unsafe").contains("--risk-losing-data");
+    assertThat(node(2).service.isReady()).isTrue();
+    assertThat(run("remove @1 --node 2 --risk-losing-quorum --timeout 2"))
+        .startsWith("1 raft: unfinished");
+    assertThat(node(2).service.operator().status().failuresTolerated()).isNegative();
+    assertThat(node(2).service.isReady()).isFalse();
+    assertThat(node(2).service.isAlive()).isTrue();
+    node(1).server.close();
+    assertThat(run("status @2")).contains("no leader: start the voters");
+    assertThat(run("drop @2 --risk-losing-data")).isEqualTo("0 group 0 is dropped on node 2");
+  }
+
+  @Test
+  void a_wrong_node_is_not_added_and_an_absent_one_gets_no_vote() {
+    start(1, Membership.of(1));
+    start(2, Membership.of(2));
+    assertThat(run("add @1 --node 7 --at @2"))
+        .contains("refused: address: node test/2 answers there (expected: test/7)");
+    assertThat(run("add @1 --node 7 --at @1")).contains("is that of node 1");
+    assertThat(run("add @1 --node 2 --at @2 --timeout 10")).contains("unsafe: node 2 has entries");
+    assertThat(run("remove @1 --node 1 --risk-losing-quorum")).contains("the last voter");
+    assertThat(run("promote @1 --node 2")).contains("2 is not a member");
+    assertThat(run("status @1 --group 4")).contains("group: 4 is not joined");
+    node(2).server.close();
+    assertThat(run("add @1 --node 18446744073709551615 --at @2"))
+        .startsWith("0 ")
+        .contains("until then it has no vote");
+    assertThat(run("members @1 --json"))
+        .contains("\"id\":\"18446744073709551615\"", "\"kind\":\"joining\"");
+    assertThat(node(1).service.isReady()).isTrue();
+  }
+
+  @Test
+  void a_node_that_moves_and_was_away_learns_of_members_that_came_meanwhile() {
+    startThree();
+    node(3).server.close();
+    start(4, Membership.NONE);
+    assertThat(run("add @2 --node 4 --at @4")).startsWith("0 ");
+    start(3, Membership.NONE);
+    assertThat(run("add @4 --node 3 --at @3")).startsWith("0 node 3 is a voter, at");
+    assertThat(run("status @3 --wait")).startsWith("0 ").contains(node(4).address.toString());
+  }
+
+  @Test
+  void a_node_that_has_stopped_says_why_and_is_not_alive() {
+    start(1, Membership.of(1));
+    assertThatThrownBy(() -> node(1).server.nodes().getFirst().propose(new byte[1]).join())
+        .hasMessageContaining("unknown");
+    assertThat(run("status @1"))
+        .contains("has stopped (java.lang.IllegalStateException: broken [2J)");
+    assertThat(node(1).service.isAlive()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "status|address: ''",
+        "status host|address: 'host'",
+        "stop @1|command: stop",
+        "remove @1|--node: missing",
+        "remove @1 --node 0|--node: 0",
+        "drop @1 --node 2|option: --node",
+        "drop @1 --risk-losing-data=false|option:",
+        "drop @1 --group=65536|--group: 65536",
+        "status @1 --cert c|--key: missing"
+      })
+  void wrong_arguments_are_named(String command, String message) {
+    start(1, Membership.NONE);
+    assertThat(run(command)).startsWith("2 raft: " + message);
+  }
+}

@@ -1,0 +1,44 @@
+package io.quorate.raft.transport.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.raft.transport.Recorder;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Isolated
+@Timeout(120)
+class ProxyTest {
+  private final GrpcNodes nodes = new GrpcNodes();
+
+  private GrpcTransport start(long node) {
+    GrpcTransport transport = nodes.create(node, builder -> builder);
+    transport.start(new Recorder());
+    nodes.started(node, transport);
+    return transport;
+  }
+
+  @Test
+  void only_a_proxy_that_was_given_to_the_transport_is_used() {
+    ProxySelector before = ProxySelector.getDefault();
+    try (GrpcTransport one = start(1);
+        GrpcTransport two = start(2)) {
+      ProxySelector.setDefault(ProxySelector.of(new InetSocketAddress(GrpcNodes.HOST, one.port())));
+      assertThat(one.call(0, 2, ByteBuffer.allocate(8)).join()).isNotNull();
+      two.proxies(
+          target -> {
+            throw new IOException("asked for a proxy");
+          });
+      assertThatThrownBy(() -> two.call(0, 1, ByteBuffer.allocate(8)).join())
+          .hasStackTraceContaining("asked for a proxy");
+    } finally {
+      ProxySelector.setDefault(before);
+    }
+  }
+}

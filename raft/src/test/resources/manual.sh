@@ -1,0 +1,59 @@
+# What the commands of docs/operations/raft.md find around them: services, and faults.
+set -euo pipefail
+trap 'kill -9 $(jobs -p) 2>/dev/null || true; wait' EXIT
+NODE=(none "$@")
+declare -a pids
+
+cat >quorate <<'EOF'
+#!/usr/bin/env bash
+shift
+tool=operator.OperatorTool
+[ "$1" != recover ] || { tool=RecoverTool && shift; }
+exec "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED "io.quorate.raft.$tool" "$@"
+EOF
+chmod +x quorate
+
+systemctl() { # start|stop|restart|kill unit...
+  local verb=$1 id
+  shift
+  for id in "${@#*@}"; do
+    if [ "$verb" != start ]; then
+      kill "$([ "$verb" = kill ] && echo -KILL || echo -TERM)" "${pids[id]}"
+      wait "${pids[id]}" || true
+      rm "up-$id"
+    fi
+    if [[ $verb = *start ]]; then
+      "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED io.quorate.raft.ManualNode $$ "$id" "${NODE[@]:1}" >>"log-$id" 2>&1 &
+      pids[id]=$!
+    fi
+  done
+  for id in "${@#*@}"; do
+    while [[ $verb = *start && ! -e up-$id ]]; do kill -0 "${pids[id]}" && sleep 0.05 || exit 1; done
+  done
+}
+
+before() { # heading
+  echo "# $1" | tee -a acks
+  case $1 in
+  'Replace a dead node')
+    ./quorate raft transfer "${NODE[1]}" --node 3
+    systemctl kill counters@3
+    ;;
+  'Disk full')
+    ./quorate raft transfer "${NODE[7]}" --node 7
+    touch node-7/ballast
+    until [[ $(./quorate raft status "${NODE[8]}") = *'node '[89]' leads'*'node 7 has a full disk'* ]]; do :; done
+    ;;
+  'Slow disk')
+    ./quorate raft transfer "${NODE[9]}" --node 9
+    touch node-9/slow
+    ;;
+  'When a majority is lost') systemctl kill counters@8 counters@9 ;;
+  esac
+}
+
+# Waits until the group has taken more writes.
+after() {
+  local enough=$(($(wc -l <acks) + 10))
+  while [ -e node-1 ] && [ "$(wc -l <acks)" -lt "$enough" ]; do sleep 0.05; done
+}
