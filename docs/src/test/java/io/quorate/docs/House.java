@@ -69,6 +69,14 @@ final class House {
           Map.entry("io.quorate.raft.transport.grpc", union(JDK_AND_FACADES, "io.grpc.")),
           Map.entry("io.quorate.raftsim", JDK_AND_FACADES),
           Map.entry("io.quorate.etcd", union(JDK_AND_FACADES, "io.grpc.", "com.google.")),
+          Map.entry(
+              "io.quorate.etcd.process",
+              union(
+                  JDK_AND_FACADES,
+                  "io.grpc.",
+                  "com.google.",
+                  "io.opentelemetry.",
+                  "io.prometheus.")),
           Map.entry("io.quorate.etcd.junit", union(JDK_AND_FACADES, "org.junit.")),
           Map.entry(
               "io.quorate.etcdsim", union(JDK_AND_FACADES, "io.grpc.", "com.google.", "io.etcd.")),

@@ -1,11 +1,9 @@
 package io.quorate.etcd.process;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.wal.WalException;
 import io.quorate.etcd.api.CompactionRequest;
@@ -13,11 +11,15 @@ import io.quorate.etcd.machine.Command;
 import io.quorate.etcd.machine.Quota;
 import io.quorate.etcd.server.EtcdMember;
 import io.quorate.etcd.server.EtcdServer;
+import io.quorate.etcd.server.MemberChanges;
 import io.quorate.etcd.store.Store;
 import io.quorate.raft.RaftServer;
 import io.quorate.raft.ServerConfig;
 import io.quorate.raft.core.CoreConfig;
 import io.quorate.raft.core.Role;
+import io.quorate.raft.membership.Membership;
+import io.quorate.raft.operator.OperatorService;
+import io.quorate.raft.operator.RaftOperator;
 import io.quorate.raft.storage.StorageException;
 import io.quorate.raft.transport.TransportException;
 import io.quorate.raft.transport.grpc.GrpcTls;
@@ -41,7 +43,6 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** A node as a process of its own, until it is asked to end. */
@@ -121,11 +122,7 @@ public final class EtcdProcess implements AutoCloseable {
   static EtcdProcess start(Flags flags) throws IOException {
     Cluster cluster = Cluster.of(flags);
     Urls clients = Urls.of(flags, Flags.LISTEN_CLIENT_URLS);
-    Duration election = Duration.ofMillis(flags.number(Flags.ELECTION_TIMEOUT, 10));
-    Duration heartbeat = Duration.ofMillis(flags.number(Flags.HEARTBEAT_INTERVAL, 1));
-    if (heartbeat.multipliedBy(5).compareTo(election) > 0) {
-      throw flags.wrong(Flags.ELECTION_TIMEOUT, "at least 5 times the heartbeat interval");
-    }
+    CoreConfig core = core(flags, cluster);
     long quota = flags.number(Flags.QUOTA_BYTES, 0);
     quota = quota == 0 ? Quota.defaultBytes() : quota;
     AutoCompaction compaction = AutoCompaction.of(flags, Ticker.system().nanos());
@@ -135,30 +132,54 @@ public final class EtcdProcess implements AutoCloseable {
             : List.of();
     SslContext tls = tls(flags, clients);
     GrpcTransport transport = new GrpcTransport(transport(flags, cluster));
-    Path directory = directory(flags);
-    requireKnown(flags, directory);
-    RaftServer raft = RaftServer.open(ServerConfig.of(cluster.self(), directory), transport);
+    boolean isFounder = isFounder(flags, cluster);
+    ServerConfig config = ServerConfig.of(cluster.self(), directory(flags));
+    RaftMetricsPage raftMetrics = metrics.isEmpty() ? null : new RaftMetricsPage();
+    RaftServer raft =
+        RaftServer.open(
+            raftMetrics == null ? config : config.telemetry(raftMetrics.telemetry()), transport);
+    RaftOperator operator =
+        OperatorService.start(raft, transport, requireNonNull(cluster.peers().get(cluster.self())))
+            .operator();
     EtcdMember member =
         EtcdMember.start(
             new EtcdServer.Identity(
-                cluster.id(), cluster.self(), cluster.members(), election, quota),
+                cluster.id(), cluster.self(), cluster.members(), core.electionTimeout(), quota),
             raft,
-            CoreConfig.builder(cluster.self())
-                .electionTimeout(election)
-                .heartbeatInterval(heartbeat)
-                .build(),
-            cluster.voters(),
+            core,
+            isFounder ? cluster.voters() : Membership.NONE,
             EtcdServer.sockets(clients.addresses(), tls));
+    member
+        .server()
+        .allow(
+            new MemberChanges(
+                member.node(),
+                operator,
+                urls -> MemberIds.member(urls, flags.get(Flags.CLUSTER_TOKEN))),
+            isFounder);
     member.server().advertise(clientUrls(flags));
     if (cluster.members().size() == 1) {
       member.node().campaign();
     }
     try {
-      return new EtcdProcess(member, StatusPages.open(metrics, member, quota), compaction);
+      return new EtcdProcess(
+          member, StatusPages.open(metrics, member, quota, raftMetrics), compaction);
     } catch (IOException e) {
       member.close();
       throw e;
     }
+  }
+
+  private static CoreConfig core(Flags flags, Cluster cluster) {
+    Duration election = Duration.ofMillis(flags.number(Flags.ELECTION_TIMEOUT, 10));
+    Duration heartbeat = Duration.ofMillis(flags.number(Flags.HEARTBEAT_INTERVAL, 1));
+    if (heartbeat.multipliedBy(5).compareTo(election) > 0) {
+      throw flags.wrong(Flags.ELECTION_TIMEOUT, "at least 5 times the heartbeat interval");
+    }
+    return CoreConfig.builder(cluster.self())
+        .electionTimeout(election)
+        .heartbeatInterval(heartbeat)
+        .build();
   }
 
   static Path directory(Flags flags) {
@@ -166,18 +187,18 @@ public final class EtcdProcess implements AutoCloseable {
         flags.isSet(Flags.DATA_DIR) ? flags.get(Flags.DATA_DIR) : flags.get(Flags.NAME) + ".etcd");
   }
 
-  private static void requireKnown(Flags flags, Path directory) {
-    switch (flags.get(Flags.CLUSTER_STATE)) {
-      case "new" -> {}
-      case "existing" -> {
-        if (!Files.isDirectory(directory.resolve("log"))) {
-          throw flags.wrong(
-              Flags.CLUSTER_STATE,
-              "new: members cannot be added to a cluster, and there is no data");
-        }
-      }
-      default -> throw flags.wrong(Flags.CLUSTER_STATE, "new or existing");
+  private static boolean isFounder(Flags flags, Cluster cluster) {
+    String state = flags.get(Flags.CLUSTER_STATE);
+    if (!state.equals("new") && !state.equals("existing")) {
+      throw flags.wrong(Flags.CLUSTER_STATE, "new or existing");
     }
+    if (state.equals("existing")
+        && cluster.members().size() == 1
+        && !Files.isDirectory(directory(flags).resolve("log"))) {
+      throw flags.wrong(
+          Flags.CLUSTER_STATE, "new: there is no data, and no other member in --" + Flags.CLUSTER);
+    }
+    return state.equals("new");
   }
 
   private static List<String> clientUrls(Flags flags) {
@@ -238,12 +259,11 @@ public final class EtcdProcess implements AutoCloseable {
     File certificate = file(flags, Flags.CERT_FILE);
     File key = file(flags, Flags.KEY_FILE);
     try {
-      SslContextBuilder builder = GrpcSslContexts.forServer(certificate, key);
-      if (flags.isOn(Flags.CLIENT_CERT_AUTH)) {
-        builder.trustManager(file(flags, Flags.TRUSTED_CA_FILE)).clientAuth(ClientAuth.REQUIRE);
-      }
-      return builder.build();
-    } catch (SSLException | IllegalArgumentException e) {
+      boolean isMutual = flags.isOn(Flags.CLIENT_CERT_AUTH);
+      File trust = isMutual ? file(flags, Flags.TRUSTED_CA_FILE) : certificate;
+      return new GrpcTls(certificate.toPath(), key.toPath(), trust.toPath(), isMutual)
+          .serverContext();
+    } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "--%s: %s, --%s: %s (expected: a certificate and its key, PEM): %s"
               .formatted(Flags.CERT_FILE, certificate, Flags.KEY_FILE, key, e.getMessage()),

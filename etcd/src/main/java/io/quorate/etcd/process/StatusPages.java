@@ -17,9 +17,11 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /health} for load balancers and {@code /metrics} for Prometheus, named as etcd's.
@@ -29,18 +31,24 @@ final class StatusPages implements AutoCloseable {
 
   private final EtcdMember member;
   private final long quotaBytes;
+  private final @Nullable RaftMetricsPage raft;
   private final AtomicLong leaderChanges = new AtomicLong();
   private final List<HttpServer> servers = new ArrayList<>();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-  private StatusPages(EtcdMember member, long quotaBytes) {
+  private StatusPages(EtcdMember member, long quotaBytes, @Nullable RaftMetricsPage raft) {
+    this.raft = raft;
     this.member = member;
     this.quotaBytes = quotaBytes;
   }
 
-  static StatusPages open(List<InetSocketAddress> addresses, EtcdMember member, long quotaBytes)
+  static StatusPages open(
+      List<InetSocketAddress> addresses,
+      EtcdMember member,
+      long quotaBytes,
+      @Nullable RaftMetricsPage raft)
       throws IOException {
-    StatusPages pages = new StatusPages(member, quotaBytes);
+    StatusPages pages = new StatusPages(member, quotaBytes, raft);
     long[] leader = {0};
     member
         .node()
@@ -99,23 +107,37 @@ final class StatusPages implements AutoCloseable {
   private void metrics(HttpExchange exchange) throws IOException {
     RoleChange role = member.node().role();
     Store store = member.machine().keys().latest();
-    Position position = member.group().position().join();
+    // A consensus thread that hangs is what the other metrics have to show.
+    Optional<Position> position =
+        member
+            .group()
+            .position()
+            .thenApply(Optional::of)
+            .completeOnTimeout(Optional.empty(), PATIENCE_SECONDS, SECONDS)
+            .join();
     Page page = new Page();
     page.gauge("etcd_server_has_leader", "Whether a leader is known.", role.leader() != 0 ? 1 : 0);
     page.gauge("etcd_server_is_leader", "Whether it leads.", role.role() == Role.LEADER ? 1 : 0);
     page.counter(
         "etcd_server_leader_changes_seen_total", "Changes of the leader.", leaderChanges.get());
-    page.gauge(
-        "etcd_server_proposals_committed_total", "The last committed entry.", position.committed());
-    page.gauge(
-        "etcd_server_proposals_applied_total", "The last applied entry.", position.applied());
+    position.ifPresent(
+        at -> {
+          page.gauge(
+              "etcd_server_proposals_committed_total", "The last committed entry.", at.committed());
+          page.gauge(
+              "etcd_server_proposals_applied_total", "The last applied entry.", at.applied());
+        });
     page.gauge("etcd_server_quota_backend_bytes", "The largest size of the state.", quotaBytes);
     page.gauge("etcd_mvcc_db_total_size_in_bytes", "The size of the state.", store.bytes());
     page.gauge("etcd_debugging_mvcc_current_revision", "The latest revision.", store.revision());
     page.gauge(
         "etcd_debugging_mvcc_compact_revision", "The compacted revision.", store.compacted());
     page.gauge("etcd_debugging_mvcc_keys_total", "How many keys exist.", store.count(KeyRange.ALL));
-    answer(exchange, 200, "text/plain; version=0.0.4; charset=utf-8", page.text.toString());
+    answer(
+        exchange,
+        200,
+        "text/plain; version=0.0.4; charset=utf-8",
+        page.text + (raft == null ? "" : raft.text()));
   }
 
   /** Prometheus' text format. */

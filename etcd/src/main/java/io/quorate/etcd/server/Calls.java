@@ -18,11 +18,11 @@ import org.slf4j.LoggerFactory;
 final class Calls {
   private static final Logger log = LoggerFactory.getLogger(Calls.class);
 
-  private final long cluster;
+  private final LongSupplier cluster;
   private final long member;
   private final LongSupplier term;
 
-  Calls(long cluster, long member, LongSupplier term) {
+  Calls(LongSupplier cluster, long member, LongSupplier term) {
     this.cluster = cluster;
     this.member = member;
     this.term = term;
@@ -35,7 +35,7 @@ final class Calls {
 
   ResponseHeader header(long revision) {
     return ResponseHeader.newBuilder()
-        .setClusterId(cluster)
+        .setClusterId(cluster.getAsLong())
         .setMemberId(member)
         .setRevision(revision)
         .setRaftTerm(term.getAsLong())

@@ -49,6 +49,7 @@ public final class EtcdServer implements AutoCloseable {
   private final ServerGroup group;
   private final MemberTable members;
   private final WatchService watches;
+  private final ClusterService cluster;
 
   /** For what may take long: all else is done at once by the threads that read from the sockets. */
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -71,10 +72,11 @@ public final class EtcdServer implements AutoCloseable {
       Executor readers) {
     this.group = group;
     patienceNanos = identity.electionTimeout.multipliedBy(ROUNDS_WITHOUT_LEADER).toNanos();
-    members = new MemberTable(machine, identity.members, identity.id);
-    Calls calls = new Calls(identity.cluster, identity.id, () -> group.role().term());
+    members = new MemberTable(machine, identity.members, identity.id, identity.cluster);
+    Calls calls = new Calls(members::cluster, identity.id, () -> group.role().term());
     SpaceGuard quota = new SpaceGuard(machine, group, identity.id, identity.quotaBytes);
     Turns turns = new Turns(machine, group);
+    cluster = new ClusterService(members, group, calls, threads);
     watches = new WatchService(machine, group, calls);
     server =
         builder
@@ -86,7 +88,7 @@ public final class EtcdServer implements AutoCloseable {
             .addService(watches)
             .addService(new LockService(turns, calls))
             .addService(new ElectionService(machine, group, turns, calls))
-            .addService(new ClusterService(members, group, calls))
+            .addService(cluster)
             .addService(new MaintenanceService(machine, group, calls, members::contains, threads))
             .build();
   }
@@ -135,6 +137,19 @@ public final class EtcdServer implements AutoCloseable {
     members.listensOn(clientUrls);
   }
 
+  /**
+   * Lets clients change the members.
+   *
+   * @param isFounder whether it was started with the first members, from which the id of the
+   *     cluster follows
+   */
+  public void allow(MemberChanges changes, boolean isFounder) {
+    cluster.allow(changes);
+    if (!isFounder) {
+      members.learnCluster();
+    }
+  }
+
   /** The port that it listens on. */
   public int port() {
     return server.getPort();
@@ -142,6 +157,7 @@ public final class EtcdServer implements AutoCloseable {
 
   /** Time has passed; on the state machine's thread. */
   public void tick(long nanos) {
+    members.refresh();
     boolean hasLeader = group.role().leader() != 0;
     if (hasLeader || !isLost) {
       lostNanos = nanos;

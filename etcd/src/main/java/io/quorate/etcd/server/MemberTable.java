@@ -2,25 +2,37 @@ package io.quorate.etcd.server;
 
 import io.quorate.etcd.api.Member;
 import io.quorate.etcd.machine.EtcdMachine;
-import java.util.Collection;
+import io.quorate.raft.membership.Membership;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The members of the cluster: those it was started with, and what each has told about itself since.
  */
 final class MemberTable {
+  /**
+   * No member has this id. What is published under it has the id of the cluster as its name: later
+   * members cannot compute that.
+   */
+  private static final long CLUSTER = 0;
+
   private final EtcdMachine machine;
   private final List<Member> initial;
-  private final long self;
 
   /** This member, as soon as its port is known. */
   private volatile Member here;
 
-  MemberTable(EtcdMachine machine, List<Member> initial, long self) {
+  private volatile List<Member> published = List.of();
+  private volatile long cluster;
+  private volatile boolean learnsCluster;
+
+  MemberTable(EtcdMachine machine, List<Member> initial, long self, long cluster) {
+    this.cluster = cluster;
     this.machine = machine;
     this.initial = initial;
-    this.self = self;
     here = initial.stream().filter(each -> each.getID() == self).findFirst().orElseThrow();
   }
 
@@ -33,18 +45,48 @@ final class MemberTable {
   }
 
   boolean contains(long id) {
-    return initial.stream().anyMatch(each -> each.getID() == id);
+    return id != CLUSTER
+        && Stream.concat(initial.stream(), published.stream()).anyMatch(each -> each.getID() == id);
   }
 
   /** On the state machine's thread. */
-  Collection<Member> all() {
-    TreeMap<Long, Member> all = new TreeMap<>(Long::compareUnsigned);
-    initial.forEach(each -> all.put(each.getID(), each));
-    machine.members().stream()
-        .filter(each -> all.containsKey(each.getID()))
-        .forEach(each -> all.put(each.getID(), each));
-    all.put(self, here);
-    return all.values();
+  List<Member> all(Membership now) {
+    Map<Long, Member> known = new HashMap<>();
+    Stream.of(initial, machine.members(), List.of(here))
+        .flatMap(List::stream)
+        .forEach(each -> known.put(each.getID(), each));
+    Stream<Long> ids =
+        now.members().isEmpty()
+            ? initial.stream().map(Member::getID)
+            : Arrays.stream(now.members().toArray()).boxed();
+    return ids.sorted(Long::compareUnsigned)
+        .map(
+            id ->
+                known.getOrDefault(id, Member.getDefaultInstance()).toBuilder()
+                    .setID(id)
+                    .setIsLearner(now.learners().contains(id) && !now.promoting().contains(id))
+                    .build())
+        .toList();
+  }
+
+  /** Reads what has been published; on the state machine's thread. */
+  void refresh() {
+    published = machine.members();
+    if (learnsCluster && !published.isEmpty() && published.getFirst().getID() == CLUSTER) {
+      cluster = Long.parseLong(published.getFirst().getName());
+    }
+  }
+
+  void learnCluster() {
+    learnsCluster = true;
+  }
+
+  long cluster() {
+    return cluster;
+  }
+
+  Member clusterEntry() {
+    return Member.newBuilder().setID(CLUSTER).setName(Long.toString(cluster)).build();
   }
 
   /** Whether the others know what this member has to tell. */

@@ -1,5 +1,6 @@
 package io.quorate.etcd.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +11,8 @@ import io.quorate.etcd.Client;
 import io.quorate.etcd.api.AlarmRequest;
 import io.quorate.etcd.api.AlarmType;
 import io.quorate.etcd.api.SnapshotRequest;
+import io.quorate.raft.operator.RaftOperator;
+import io.quorate.raft.transport.grpc.PeerAddress;
 import io.quorate.testkit.tls.Certificates;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,6 +28,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,10 +48,16 @@ class EtcdProcessTest {
   private int[] ports;
 
   private String scheme = "http";
+  private final List<EtcdProcess> running = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    running.forEach(EtcdProcess::close);
+  }
 
   @BeforeEach
   void choosePorts() throws IOException {
-    ports = new int[3 * NODES];
+    ports = new int[3 * (NODES + 1)];
     for (int i = 0; i < ports.length; i++) {
       ports[i] = freePort();
     }
@@ -228,6 +240,98 @@ class EtcdProcessTest {
                   .setAlarm(AlarmType.NOSPACE)
                   .build());
       assertThat(page(0, "/health").statusCode()).isEqualTo(503);
+    }
+  }
+
+  /** The exit code and the output of an installed program; without it the test is skipped. */
+  private static String run(String... command) throws Exception {
+    Process process;
+    try {
+      process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    } catch (IOException missing) {
+      return Assumptions.abort(command[0] + " is not installed");
+    }
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    return process.waitFor() + " " + output;
+  }
+
+  private String etcdctl(int node, String words) throws Exception {
+    return run(
+        ("etcdctl --dial-timeout=30s --command-timeout=30s --endpoints=127.0.0.1:"
+                + ports[3 * node]
+                + " "
+                + words)
+            .split(" ", -1));
+  }
+
+  private String id(int node) {
+    return Long.toHexString(MemberIds.member(List.of(peer(node)), "etcd-cluster"));
+  }
+
+  private RaftOperator operator(int node) {
+    return RaftOperator.at(new PeerAddress("127.0.0.1", ports[3 * node + 1]));
+  }
+
+  @Test
+  @Timeout(180)
+  void members_are_added_promoted_replaced_and_removed_by_etcdctl() throws Exception {
+    String existing = "--initial-cluster-state=existing";
+    running.add(start(0, 1));
+    assertThat(etcdctl(0, "put key value")).startsWith("0 ");
+    String added = etcdctl(0, "member add n1 --peer-urls=" + peer(1));
+    assertThat(added).contains(id(1) + " added", "n0=" + peer(0), "n1=" + peer(1));
+    assertThat(etcdctl(0, "member list")).contains(id(1) + ", unstarted");
+    assertThat(etcdctl(0, "member add again --peer-urls=" + peer(1)))
+        .contains("Peer URLs already exists");
+    running.add(start(1, 2, existing));
+    assertThat(operator(1).awaitHealthy().problems()).isEmpty();
+
+    assertThat(etcdctl(1, "member add n2 --learner --peer-urls=" + peer(2)))
+        .contains(added.substring(added.indexOf("to cluster"), added.indexOf('\n')));
+    assertThat(etcdctl(1, "member promote " + id(2))).contains("in sync with leader");
+    EtcdProcess third = start(2, 3, existing);
+    running.add(third);
+    assertThat(etcdctl(1, "member promote " + id(2))).startsWith("0 ");
+
+    third.close();
+    Files.move(directory.resolve("n2"), directory.resolve("lost"));
+    assertThat(etcdctl(1, "member remove " + id(0))).contains("not enough started members");
+    assertThat(etcdctl(1, "member remove " + id(2))).startsWith("0 ");
+    assertThat(etcdctl(1, "member remove " + id(2))).contains("member not found");
+    assertThat(etcdctl(1, "member add n2 --peer-urls=" + peer(2))).startsWith("0 ");
+    running.add(start(2, 3, existing));
+    assertThat(operator(2).awaitHealthy().problems()).isEmpty();
+
+    assertThat(etcdctl(0, "member remove " + id(0))).startsWith("0 ");
+    assertThat(etcdctl(2, "get key")).isEqualTo("0 key\nvalue\n");
+    assertThat(etcdctl(2, "member list"))
+        .contains("started, n1", "started, n2")
+        .doesNotContain("n0");
+  }
+
+  @Test
+  @Timeout(240)
+  void prometheus_has_data_for_the_dashboard_and_notices_failures() throws Exception {
+    assertThat(run("promtool", "check", "rules", Prometheus.RULES.toString())).startsWith("0 ");
+    List<String> targets =
+        IntStream.range(0, NODES).mapToObj(node -> "127.0.0.1:" + ports[3 * node + 2]).toList();
+    for (int node = 0; node < NODES; node++) {
+      running.add(start(node, NODES));
+    }
+    try (Prometheus prometheus = Prometheus.start(directory, ports[3 * NODES], targets);
+        Client client = new Client(ports[0])) {
+      assertThat(operator(0).awaitHealthy().problems()).isEmpty();
+      client.put("key", "value");
+      assertThat(Path.of(operator(0).snapshot())).exists();
+      assertThat(Prometheus.dashboardQueries()).isNotEmpty().allSatisfy(prometheus::await);
+      assertThat(prometheus.await("{job='etcd'}")).contains(Prometheus.names());
+      prometheus.await("absent(ALERTS{alertname!~'RaftDisk(FillsUp|Slow)'})");
+
+      running.get(2).close();
+      prometheus.await("ALERTS{alertname='RaftNoFailureTolerated'}");
+      prometheus.await("ALERTS{alertname='RaftFollowerSilent'}");
+      running.get(1).close();
+      prometheus.await("ALERTS{alertname='RaftNoLeader'}");
     }
   }
 }
