@@ -26,6 +26,7 @@ import io.quorate.benchmarks.run.LiveProcesses;
 import io.quorate.benchmarks.run.PostgresServer;
 import io.quorate.benchmarks.run.SideBySide;
 import io.quorate.benchmarks.run.SubjectSpec;
+import io.quorate.benchmarks.run.TwoVersions;
 import io.quorate.benchmarks.safety.Finding;
 import io.quorate.benchmarks.safety.SafetyReport;
 import io.quorate.benchmarks.safety.SafetyRun;
@@ -149,6 +150,8 @@ public final class Bench {
                     ? GatewayNeeds.added(report, benchmark, quick ? 1 : ROUNDS, work, progress)
                     : report;
               });
+      case CommandLine.Against(Benchmark benchmark, boolean quick, List<Path> jars) ->
+          against(TwoVersions.of(benchmark, jars), quick);
       case CommandLine.CountForces(Benchmark benchmark) ->
           withForks(
               benchmark,
@@ -156,6 +159,24 @@ public final class Bench {
                   new ForceCount(forks, COUNT_FEW, COUNT_MANY, work, progress)
                       .run(benchmark, machine, now(), server));
     };
+  }
+
+  private Report against(Benchmark pairs, boolean quick) throws Exception {
+    return withForks(
+        pairs,
+        (forks, work, server, machine) -> {
+          Path other = Files.createDirectories(work.resolve("other"));
+          try (PostgresServer second =
+              server == null ? null : PostgresServer.start(other.resolve("postgres"))) {
+            TwoVersions run =
+                new TwoVersions(
+                    forks,
+                    new TwoVersions.Place(work, server),
+                    new TwoVersions.Place(other, second),
+                    progress);
+            return Report.of(pairs, quick, machine, now(), run.run(pairs, pairs.schedule(quick)));
+          }
+        });
   }
 
   private interface Run {

@@ -10,6 +10,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +30,9 @@ sealed interface CommandLine {
 
   /** Counts forced writes instead of time. */
   String COUNT_FORCES = "--count-forces";
+
+  /** Ends an argument with a folder of jars. */
+  String AGAINST = "--against=";
 
   /** Draws what happened. */
   String PICTURES = "--pictures";
@@ -51,6 +57,31 @@ sealed interface CommandLine {
    * @param budget no round begins that would probably end later than this; the first always does
    */
   record Compare(Benchmark benchmark, boolean quick, Duration budget) implements Measurement {}
+
+  /** Run Quorate's subjects beside themselves with the jars of another version. */
+  record Against(Benchmark benchmark, boolean quick, List<Path> jars) implements Measurement {
+    /** Those whose subjects have callers, and run in the measured process. */
+    private static final List<String> NAMES = List.of("saga", "tx", "wal");
+
+    static Against of(Order order, String folder) {
+      if (!(order instanceof Compare compare) || !NAMES.contains(compare.benchmark().name())) {
+        throw new IllegalArgumentException(
+            AGAINST + folder + " (expected: with one of " + String.join(", ", NAMES) + ")");
+      }
+      List<Path> jars = new ArrayList<>();
+      String wrong = AGAINST + folder + " (expected: a folder with quorate-*.jar)";
+      try (DirectoryStream<Path> files =
+          Files.newDirectoryStream(Path.of(folder).toAbsolutePath(), "quorate-*.jar")) {
+        files.forEach(jars::add);
+      } catch (IOException e) {
+        throw new IllegalArgumentException(wrong, e);
+      }
+      if (jars.isEmpty()) {
+        throw new IllegalArgumentException(wrong);
+      }
+      return new Against(compare.benchmark(), compare.quick(), jars.stream().sorted().toList());
+    }
+  }
 
   /** Count forced writes instead of time. */
   record CountForces(Benchmark benchmark) implements Measurement {}
@@ -94,6 +125,22 @@ sealed interface CommandLine {
    * @throws IllegalArgumentException saying which argument is wrong and what is expected
    */
   static CommandLine parse(List<String> arguments) {
+    List<String> against = arguments.stream().filter(each -> each.startsWith(AGAINST)).toList();
+    if (against.isEmpty()) {
+      return parseOthers(arguments);
+    }
+    if (against.size() > 1 || arguments.stream().anyMatch(each -> each.startsWith(MINUTES))) {
+      throw new IllegalArgumentException(
+          "arguments: " + arguments + " (expected: --against once, and without --minutes)");
+    }
+    CommandLine others =
+        parseOthers(arguments.stream().filter(each -> !against.contains(each)).toList());
+    return others instanceof Order order
+        ? Against.of(order, against.getFirst().substring(AGAINST.length()))
+        : others;
+  }
+
+  private static CommandLine parseOthers(List<String> arguments) {
     List<String> names = new ArrayList<>();
     boolean quick = false;
     boolean countForces = false;
@@ -112,7 +159,9 @@ sealed interface CommandLine {
             budget = minutes(argument.substring(MINUTES.length()));
           } else if (argument.startsWith("-")) {
             throw new IllegalArgumentException(
-                argument + ": unknown (expected: --quick, --minutes=N, --count-forces or --help)");
+                argument
+                    + ": unknown (expected: --quick, --minutes=N, --against=DIR, --count-forces or"
+                    + " --help)");
           } else {
             names.add(argument);
           }

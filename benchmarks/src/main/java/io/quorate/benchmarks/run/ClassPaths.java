@@ -4,6 +4,8 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Finds class paths: this process's own, or the one that the build wrote for a peer.
@@ -20,6 +22,9 @@ public record ClassPaths(Path home) {
   public String of(SubjectSpec.Home subject) throws IOException {
     return switch (subject) {
       case SubjectSpec.Ours() -> System.getProperty("java.class.path");
+      case SubjectSpec.OtherJars(List<Path> jars) ->
+          jars.stream().map(jar -> jar + File.pathSeparator).collect(Collectors.joining())
+              + of(new SubjectSpec.Ours());
       case SubjectSpec.Peer(String module) -> {
         Path target = home.resolve("peer-" + module).resolve("target");
         Path list = target.resolve("classpath.txt");

@@ -3,6 +3,7 @@ package io.quorate.benchmarks.run;
 import io.quorate.benchmarks.kit.ForkMain;
 import io.quorate.benchmarks.kit.ForkSpec;
 import io.quorate.benchmarks.kit.Sample;
+import io.quorate.benchmarks.kit.TurnsMain;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Makes measured processes, one at a time, and waits for them. */
+/** Makes measured processes. */
 public final class Forks {
   /**
    * The same for every subject: a fixed heap, no file that the JVM itself maps in /tmp, and four
@@ -45,11 +46,7 @@ public final class Forks {
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(prefix);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(JVM_FLAGS);
-    command.add("-cp");
-    command.add(classPaths.of(home));
-    command.add(ForkMain.class.getName());
-    command.addAll(spec.arguments());
+    command.addAll(arguments(ForkMain.class, home, spec));
     Process process =
         new ProcessBuilder(command)
             // Some write to where they are started, whatever they are told.
@@ -81,6 +78,20 @@ public final class Forks {
     }
   }
 
+  /** Starts a process that measures whenever it is told to; see {@link TurnsMain}. */
+  OrderedProcess takeTurns(SubjectSpec.Home home, ForkSpec spec, Path log) throws IOException {
+    return OrderedProcess.start(
+        processes, arguments(TurnsMain.class, home, spec), spec.directory(), log);
+  }
+
+  private List<String> arguments(Class<?> main, SubjectSpec.Home home, ForkSpec spec)
+      throws IOException {
+    List<String> arguments = new ArrayList<>(JVM_FLAGS);
+    arguments.addAll(List.of("-cp", classPaths.of(home), main.getName()));
+    arguments.addAll(spec.arguments());
+    return arguments;
+  }
+
   /** The longest that measuring may take. */
   public static Duration limit(ForkSpec.Measure task) {
     Duration load = task.warmup().plus(task.measured()).multipliedBy(2);
@@ -98,7 +109,7 @@ public final class Forks {
   }
 
   /** What the process said last, less the frames of stack traces. */
-  private static String tail(Path log) throws IOException {
+  static String tail(Path log) throws IOException {
     if (!Files.exists(log)) {
       return "";
     }

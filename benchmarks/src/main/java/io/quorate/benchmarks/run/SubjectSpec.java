@@ -2,6 +2,8 @@ package io.quorate.benchmarks.run;
 
 import static java.util.Objects.requireNonNull;
 
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -21,6 +23,9 @@ public record SubjectSpec(
 
   /** This module's own class path. */
   public record Ours() implements Home {}
+
+  /** This module's class path, behind the jars of another version of Quorate. */
+  public record OtherJars(List<Path> jars) implements Home {}
 
   /**
    * The class path of a peer's own module.

@@ -70,8 +70,21 @@ public final class Trial implements AutoCloseable {
   /** Runs the subject's process to its end. */
   public ForkOutcome run(List<String> prefix, ForkSpec.Task task, Duration limit)
       throws IOException, InterruptedException {
-    ForkSpec spec = new ForkSpec(subject.className(), options, directory, database, task);
-    return forks.run(prefix, subject.home(), spec, log, limit);
+    return forks.run(prefix, subject.home(), spec(task), log, limit);
+  }
+
+  /** Starts the subject's process, which then waits for its turns. */
+  OrderedProcess takeTurns(ForkSpec.Measure task) throws IOException {
+    return forks.takeTurns(subject.home(), spec(task), log);
+  }
+
+  private ForkSpec spec(ForkSpec.Task task) {
+    return new ForkSpec(subject.className(), options, directory, database, task);
+  }
+
+  /** The end of the process's log. */
+  String lastWords() throws IOException {
+    return Forks.tail(log);
   }
 
   /**

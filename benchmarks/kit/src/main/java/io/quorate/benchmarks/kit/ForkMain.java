@@ -24,7 +24,7 @@ public final class ForkMain {
   /** The last line of a task that was carried out. */
   public static final String DONE = "done";
 
-  private static final Duration GRACE = Duration.ofSeconds(20);
+  static final Duration GRACE = Duration.ofSeconds(20);
   private static final int EXIT_FAILED = 1;
   private static final int EXIT_ABANDONED = 3;
 

@@ -1,0 +1,157 @@
+package io.quorate.benchmarks.run;
+
+import io.quorate.benchmarks.kit.ForkMain;
+import io.quorate.benchmarks.kit.ForkSpec;
+import io.quorate.benchmarks.kit.Load;
+import io.quorate.benchmarks.kit.Sample;
+import io.quorate.benchmarks.kit.TurnsMain;
+import io.quorate.benchmarks.run.Benchmark.Comparison;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures subjects with this checkout's code and with the jars of another version. The difference
+ * is smaller than a machine's noise from one minute to the next, so both processes stay alive and
+ * take short turns.
+ */
+public final class TwoVersions {
+  private static final String OTHER = ", other jars";
+  private static final List<Load> LOADS = List.of(Load.platform(1), Load.platform(64));
+  private static final Schedule FULL = schedule(21, Duration.ofSeconds(16));
+  private static final Schedule QUICK = schedule(3, Duration.ofSeconds(2));
+
+  /**
+   * Where the processes of one version run. Names of prepared transactions count for a whole
+   * server, so each has its own.
+   */
+  public record Place(Path work, @Nullable PostgresServer server) {}
+
+  private final Forks forks;
+  private final Place ours;
+  private final Place others;
+  private final PrintStream progress;
+  private final Map<String, Map<Load, List<Sample>>> samples = new LinkedHashMap<>();
+  private final Map<String, String> failures = new LinkedHashMap<>();
+
+  /** For one run; {@code progress} gets a line for each subject. */
+  public TwoVersions(Forks forks, Place ours, Place others, PrintStream progress) {
+    this.forks = forks;
+    this.ours = ours;
+    this.others = others;
+    this.progress = progress;
+  }
+
+  private static Schedule schedule(int rounds, Duration firstWarmup) {
+    return new Schedule(
+        rounds,
+        LOADS,
+        Schedule.Turns.ROTATED,
+        firstWarmup,
+        Duration.ofMillis(100),
+        Duration.ofMillis(400),
+        Duration.ofHours(1));
+  }
+
+  /** Those subjects of a benchmark that are Quorate's, each followed by itself with other jars. */
+  public static Benchmark of(Benchmark benchmark, List<Path> jars) {
+    List<SubjectSpec> subjects = new ArrayList<>();
+    List<Comparison> comparisons = new ArrayList<>();
+    for (SubjectSpec each : benchmark.subjects()) {
+      if (each.name().contains("Quorate")) {
+        subjects.add(each);
+        subjects.add(
+            new SubjectSpec(
+                each.name() + OTHER,
+                each.className(),
+                each.options(),
+                new SubjectSpec.OtherJars(jars),
+                each.databases()));
+        comparisons.add(new Comparison(each.name(), each.name() + OTHER));
+      }
+    }
+    return new Benchmark(
+        benchmark.name() + "-against",
+        benchmark.title(),
+        benchmark.unit(),
+        subjects,
+        comparisons,
+        FULL,
+        QUICK,
+        List.of(
+            "Each version runs in one process for all rounds: what its JIT compiler has chosen"
+                + " counts in each of them. Repeat the run before you believe a few per cent."));
+  }
+
+  /** Runs what {@link #of} has made. */
+  public SideBySide.Measured run(Benchmark pairs, Schedule schedule)
+      throws IOException, InterruptedException, SQLException {
+    List<SubjectSpec> all = pairs.subjects();
+    for (int i = 0; i < all.size(); i += 2) {
+      progress.printf("%d of %d: %s%n", i / 2 + 1, all.size() / 2, all.get(i).name());
+      compare(all.get(i), all.get(i + 1), schedule);
+    }
+    return new SideBySide.Measured(schedule.rounds(), samples, failures);
+  }
+
+  private void compare(SubjectSpec subject, SubjectSpec other, Schedule schedule)
+      throws IOException, InterruptedException, SQLException {
+    ForkSpec.Measure task = schedule.task();
+    Duration limit = Forks.limit(task);
+    try (Trial first = Trial.open(forks, subject, ours.work(), ours.server());
+        Trial second = Trial.open(forks, other, others.work(), others.server());
+        OrderedProcess one = first.takeTurns(task)) {
+      List<Side> sides = new ArrayList<>(List.of(new Side(subject.name(), first, one)));
+      if (answer(sides.getFirst(), TurnsMain.READY, limit).isEmpty()) {
+        return;
+      }
+      try (OrderedProcess two = second.takeTurns(task)) {
+        sides.add(new Side(other.name(), second, two));
+        if (answer(sides.getLast(), TurnsMain.READY, limit).isEmpty()
+            || !alternate(sides, schedule, limit)) {
+          sides.forEach(side -> samples.remove(side.name()));
+        }
+      }
+    }
+  }
+
+  private record Side(String name, Trial trial, OrderedProcess process) {}
+
+  /** Returns whether both have answered all turns. */
+  private boolean alternate(List<Side> sides, Schedule schedule, Duration limit)
+      throws IOException, InterruptedException {
+    for (int round = 0; round < schedule.rounds(); round++) {
+      for (Load load : schedule.loads()) {
+        for (Side side : round % 2 == 0 ? sides : sides.reversed()) {
+          side.process().order(load.toString());
+          Optional<String> sample = answer(side, ForkMain.SAMPLE, limit);
+          if (sample.isEmpty()) {
+            return false;
+          }
+          samples
+              .computeIfAbsent(side.name(), name -> new LinkedHashMap<>())
+              .computeIfAbsent(load, first -> new ArrayList<>())
+              .add(Sample.decode(sample.get()));
+        }
+      }
+    }
+    return true;
+  }
+
+  private Optional<String> answer(Side side, String beginning, Duration limit)
+      throws IOException, InterruptedException {
+    Optional<String> answer = side.process().answer(beginning, limit);
+    if (answer.isEmpty()) {
+      failures.put(side.name(), "no answer" + side.trial().lastWords());
+    }
+    return answer;
+  }
+}

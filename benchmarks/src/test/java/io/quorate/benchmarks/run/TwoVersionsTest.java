@@ -1,0 +1,59 @@
+package io.quorate.benchmarks.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.benchmarks.kit.Load;
+import io.quorate.benchmarks.subjects.QuorateWal;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+final class TwoVersionsTest {
+  @TempDir Path work;
+
+  @Test
+  void only_the_second_process_has_the_other_jars_and_its_failure_stops_no_other_subject()
+      throws Exception {
+    Path jar = work.resolve("quorate-core-0.jar");
+    try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
+      out.putNextEntry(new JarEntry("io/quorate/core/wal/WriteAheadLog.class"));
+      out.write(new byte[8]);
+    }
+    Map<String, String> pause = Map.of("micros", "500");
+    List<SubjectSpec> subjects =
+        List.of(
+            SubjectSpec.ours("Quorate log", QuorateWal.class, Map.of()),
+            SubjectSpec.ours("floor", TrialSubjects.Pause.class, pause),
+            SubjectSpec.ours("Quorate pause", TrialSubjects.Pause.class, pause));
+    Benchmark pairs =
+        TwoVersions.of(
+            new Benchmark("smoke", "title", "units", subjects, List.of(), List.of()), List.of(jar));
+    Load load = Load.platform(1);
+    Duration turn = Duration.ofMillis(20);
+    SideBySide.Measured measured;
+    try (LiveProcesses processes = LiveProcesses.guarded()) {
+      measured =
+          new TwoVersions(
+                  new Forks(new ClassPaths(work), processes),
+                  new TwoVersions.Place(work.resolve("ours"), null),
+                  new TwoVersions.Place(work.resolve("others"), null),
+                  new PrintStream(OutputStream.nullOutputStream()))
+              .run(pairs, new Schedule(3, List.of(load), turn, turn, Duration.ofHours(1)));
+      assertThat(processes.count()).isZero();
+    }
+    assertThat(measured.failures()).containsOnlyKeys("Quorate log, other jars");
+    assertThat(measured.failures().get("Quorate log, other jars")).contains("ClassFormatError");
+    assertThat(measured.samples()).containsOnlyKeys("Quorate pause", "Quorate pause, other jars");
+    assertThat(measured.samples().values()).allMatch(byLoad -> byLoad.get(load).size() == 3);
+  }
+}
