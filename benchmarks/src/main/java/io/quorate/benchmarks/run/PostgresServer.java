@@ -86,6 +86,11 @@ public final class PostgresServer implements AutoCloseable {
     return String.join(", ", facts);
   }
 
+  void stopAutovacuum() throws SQLException {
+    execute("alter system set autovacuum = off");
+    execute("select pg_reload_conf()");
+  }
+
   /** Where it listens, on loopback. */
   public int port() {
     return server.getPort();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class TwoVersions {
   private static final String OTHER = ", other jars";
   private static final List<Load> LOADS = List.of(Load.platform(1), Load.platform(64));
-  private static final Schedule FULL = schedule(21, Duration.ofSeconds(16));
+  private static final Schedule FULL = schedule(21, Duration.ofSeconds(30));
   private static final Schedule QUICK = schedule(3, Duration.ofSeconds(2));
 
   /**
@@ -94,6 +94,13 @@ public final class TwoVersions {
   /** Runs what {@link #of} has made. */
   public SideBySide.Measured run(Benchmark pairs, Schedule schedule)
       throws IOException, InterruptedException, SQLException {
+    for (Place place : List.of(ours, others)) {
+      if (place.server() != null) {
+        // An analysis of a table that is still small leaves plans that scan it, at one version
+        // only.
+        place.server().stopAutovacuum();
+      }
+    }
     List<SubjectSpec> all = pairs.subjects();
     for (int i = 0; i < all.size(); i += 2) {
       progress.printf("%d of %d: %s%n", i / 2 + 1, all.size() / 2, all.get(i).name());
