@@ -123,7 +123,6 @@ public final class Participant<I, R> {
    * @param calls at least 1
    */
   public Participant<I, R> atMost(int calls) {
-
     return new Participant<>(
         name, input, answer, terms, backend, asks, Optional.of(new CallLimit(calls)));
   }

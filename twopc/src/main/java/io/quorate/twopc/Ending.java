@@ -365,7 +365,6 @@ final class Ending {
     tx.keep(writers);
     List<BranchPlan> plans = new ArrayList<>(writers.length);
     for (EnlistedBranch part : writers) {
-
       plans.add(early ? Branches.toProve(part.branch()) : Branches.toPrepare(part.branch()));
     }
     if (!early) {

@@ -125,13 +125,18 @@ final class XaBranch implements Branch {
   }
 
   /** Ends the work before a commit; returns why that failed, or {@code null}. */
-  private @Nullable Verdict endWork() {
+  private @Nullable Verdict endWork(boolean isOnePhase) {
     String refusal;
     try {
       if (pinned != null) {
         pinned.session().beforeCommit();
       }
       end(XAResource.TMSUCCESS);
+      if (isOnePhase && pinned == null && isOfPostgres()) {
+        // After an error that the application has ignored, the driver's commit is a rollback that
+        // reports success. The query for prepared branches fails in such a transaction.
+        boolean unused = XaAnswers.holds(resource, id);
+      }
       return null;
     } catch (XAException failed) {
       refusal = XaAnswers.text(failed);
@@ -153,7 +158,7 @@ final class XaBranch implements Branch {
 
   @Override
   public Verdict prepare() {
-    Verdict refused = endWork();
+    Verdict refused = endWork(false);
     if (refused != null) {
       return refused;
     }
@@ -162,8 +167,7 @@ final class XaBranch implements Branch {
         return ended(NOTHING);
       }
       // PostgreSQL's driver votes yes for a transaction that an error has rolled back.
-      if (resource.getClass().getName().startsWith("org.postgresql.")
-          && !XaAnswers.holds(resource, id)) {
+      if (isOfPostgres() && !XaAnswers.holds(resource, id)) {
         return ended(new Verdict.No("it was rolled back by an earlier error"));
       }
       prepared = true;
@@ -175,6 +179,10 @@ final class XaBranch implements Branch {
       prepared = true; // Unknown: the rollback checks whether it is prepared.
       return new Verdict.Unknown(XaAnswers.text(failed));
     }
+  }
+
+  private boolean isOfPostgres() {
+    return resource.getClass().getName().startsWith("org.postgresql.");
   }
 
   @Override
@@ -271,7 +279,7 @@ final class XaBranch implements Branch {
 
   @Override
   public Verdict commitDirectly() {
-    Verdict refused = endWork();
+    Verdict refused = endWork(true);
     if (refused != null) {
       return refused;
     }

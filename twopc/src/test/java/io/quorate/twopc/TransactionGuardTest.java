@@ -193,10 +193,7 @@ class TransactionGuardTest {
   void the_drivers_own_xa_resource_does_not_commit_the_rest_after_an_ignored_error()
       throws Exception {
     Banks banks = banks();
-    PGXADataSource source = new PGXADataSource();
-    source.setURL(((PGSimpleDataSource) banks.b).getURL());
-    source.setUser("postgres");
-    XAConnection xa = source.getXAConnection();
+    XAConnection xa = xaConnection(banks);
     Connection connection = xa.getConnection();
     TwoPhaseTransaction tx = banks.coordinator.begin();
     Sql.execute(tx.connection(banks.atA), "update account set cents = 90");
@@ -205,5 +202,32 @@ class TransactionGuardTest {
     assertThat(tx.commit()).isInstanceOf(Outcome.Undone.class);
     assertThat(banks.cents(banks.a)).isEqualTo(100);
     xa.close();
+  }
+
+  @Test
+  void the_drivers_own_xa_resource_alone_is_done_only_if_it_has_committed() throws Exception {
+    Banks banks = banks();
+    XAConnection xa = xaConnection(banks);
+    Connection connection = xa.getConnection();
+    TwoPhaseTransaction failed = banks.coordinator.begin();
+    failed.enlist(xa.getXAResource());
+    Sql.execute(connection, "update account set cents = 90");
+    fail(connection);
+    assertThat(failed.commit()).isInstanceOf(Outcome.Undone.class);
+    assertThat(banks.cents(banks.b)).isEqualTo(100);
+
+    TwoPhaseTransaction next = banks.coordinator.begin();
+    next.enlist(xa.getXAResource());
+    Sql.execute(connection, "update account set cents = 80");
+    assertThat(next.commit()).isInstanceOf(Outcome.Done.class);
+    assertThat(banks.cents(banks.b)).isEqualTo(80);
+    xa.close();
+  }
+
+  private static XAConnection xaConnection(Banks banks) throws SQLException {
+    PGXADataSource source = new PGXADataSource();
+    source.setURL(((PGSimpleDataSource) banks.b).getURL());
+    source.setUser("postgres");
+    return source.getXAConnection();
   }
 }
