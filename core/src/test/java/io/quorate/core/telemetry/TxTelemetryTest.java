@@ -276,7 +276,7 @@ class TxTelemetryTest {
     on(
         began(),
         called(stock),
-        answered(stock, new Verdict.Unknown("reset")),
+        answered(stock, new Verdict.Unknown("java.io.IOException: reset")),
         new TxEvent.RetryScheduled(TX, stock, Duration.ofSeconds(Long.MAX_VALUE), "reset"),
         new TxEvent.WaitingForLock(TX, "sku:1", new TxId("other")),
         new TxEvent.Ended(TX, true));
@@ -295,7 +295,11 @@ class TxTelemetryTest {
     assertThat(histogram("quorate.tx.duration").getAttributes()).isEqualTo(done);
     assertThat(histogram("quorate.tx.duration").getSum()).isEqualTo(0.005);
     assertThat(histogram("quorate.tx.call.duration").getAttributes())
-        .isEqualTo(branch.toBuilder().put(TxAttributes.VERDICT, "unknown").build());
+        .isEqualTo(
+            branch.toBuilder()
+                .put(TxAttributes.VERDICT, "unknown")
+                .put(TxAttributes.ERROR_TYPE, "java.io.IOException")
+                .build());
     assertThat(histogram("quorate.tx.call.duration").getSum()).isEqualTo(0.001);
     assertThat(histogram("quorate.tx.call.duration").getBoundaries()).contains(0.005, 10.0);
     assertThat(metric("quorate.tx.call.duration").getUnit()).isEqualTo("s");
