@@ -3,13 +3,16 @@ set -euo pipefail
 trap 'kill -9 $(jobs -p) 2>/dev/null || true; wait' EXIT
 NODE=(none "$@")
 declare -a pids
+# Most of the time goes into starting JVMs: they share the classes that the first command archives.
+export QUICK='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:SharedArchiveFile=classes.jsa -Xlog:disable --enable-native-access=ALL-UNNAMED'
 
 cat >quorate <<'EOF'
 #!/usr/bin/env bash
 shift
 tool=operator.OperatorTool
 [ "$1" != recover ] || { tool=RecoverTool && shift; }
-exec "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED "io.quorate.raft.$tool" "$@"
+[ -e classes.jsa ] || QUICK="$QUICK -XX:+AutoCreateSharedArchive"
+exec "$JAVA" $QUICK "io.quorate.raft.$tool" "$@"
 EOF
 chmod +x quorate
 
@@ -23,7 +26,7 @@ systemctl() { # start|stop|restart|kill unit...
       rm "up-$id"
     fi
     if [[ $verb = *start ]]; then
-      "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED io.quorate.raft.ManualNode $$ "$id" "${NODE[@]:1}" >>"log-$id" 2>&1 &
+      "$JAVA" $QUICK io.quorate.raft.ManualNode $$ "$id" "${NODE[@]:1}" >>"log-$id" 2>&1 &
       pids[id]=$!
     fi
   done

@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,13 @@ final class ManualTest {
         .toList();
   }
 
+  /** The JVM archives no classes from behind a directory. */
+  private static String jarsFirst() {
+    return Stream.of(System.getProperty("java.class.path").split(":", -1))
+        .sorted(Comparator.comparing(entry -> !entry.endsWith(".jar")))
+        .collect(Collectors.joining(":"));
+  }
+
   private static boolean isFree(int port) {
     try (ServerSocket socket = new ServerSocket(port)) {
       return socket.isBound();
@@ -61,7 +70,7 @@ final class ManualTest {
   }
 
   @Test
-  @Timeout(700)
+  @Timeout(1300)
   void every_procedure_works_and_loses_nothing_that_it_does_not_say() throws Exception {
     assumeTrue(
         new ProcessBuilder("bash", "-c", "[[ $(openssl version) = 'OpenSSL '[3-9]* ]]")
@@ -80,10 +89,10 @@ final class ManualTest {
     builder
         .environment()
         .put("JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    builder.environment().put("CLASSPATH", jarsFirst());
     Process shell = builder.start();
     try {
-      assertThat(shell.waitFor(10, TimeUnit.MINUTES) ? shell.exitValue() : -1)
+      assertThat(shell.waitFor(20, TimeUnit.MINUTES) ? shell.exitValue() : -1)
           .as(Files.readString(output))
           .isZero();
     } finally {

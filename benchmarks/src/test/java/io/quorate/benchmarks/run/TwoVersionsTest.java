@@ -54,6 +54,7 @@ final class TwoVersionsTest {
     assertThat(measured.failures()).containsOnlyKeys("Quorate log, other jars");
     assertThat(measured.failures().get("Quorate log, other jars")).contains("ClassFormatError");
     assertThat(measured.samples()).containsOnlyKeys("Quorate pause", "Quorate pause, other jars");
-    assertThat(measured.samples().values()).allMatch(byLoad -> byLoad.get(load).size() == 3);
+    assertThat(measured.samples().values())
+        .allSatisfy(byLoad -> assertThat(byLoad.get(load)).hasSize(3));
   }
 }

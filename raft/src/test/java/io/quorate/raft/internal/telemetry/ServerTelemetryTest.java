@@ -109,7 +109,7 @@ class ServerTelemetryTest {
     assertThat(Endings.of(new RaftException.Stopped("x", null)))
         .isEqualTo(new Endings.Ending("stopped", "stopped"));
     assertThat(Endings.of(new IllegalStateException("of a lookup")))
-        .isEqualTo(new Endings.Ending("failed", "failed"));
+        .isEqualTo(new Endings.Ending("failed", "java.lang.IllegalStateException"));
   }
 
   @Test
