@@ -55,7 +55,8 @@ final class LauncherTest {
 
   @ParameterizedTest
   @CsvSource({
-    "raft,    raft/src/main/java/io/quorate/raft/RecoverTool.java",
+    "raft,    raft/src/main/java/io/quorate/raft/RecoverTool.java"
+        + " raft/src/main/java/io/quorate/raft/operator/OperatorTool.java",
     "wal,     core/src/main/java/io/quorate/core/wal/WalTool.java",
     "txlog,   core/src/main/java/io/quorate/core/tx/log/file/TransactionLogTool.java",
     "tx,      twopc/src/main/java/io/quorate/twopc/InDoubtTool.java",
@@ -64,14 +65,17 @@ final class LauncherTest {
     "soak,    raft-sim/src/main/java/io/quorate/raftsim/soak/Soak.java",
     "demo,    demo/src/main/java/io/quorate/demo/Options.java"
   })
-  void help_of_a_command_names_the_options_that_its_program_takes(String command, String source)
+  void help_of_a_command_names_the_options_that_its_program_takes(String command, String sources)
       throws Exception {
     Answer help = quorate(command, "--help");
     assertThat(help.exitCode()).isZero();
     assertThat(help.text()).startsWith("usage: ./quorate " + command);
-    // Comments name options of other programs.
-    String code = Files.readString(ROOT.resolve(source)).replaceAll("(?s)/\\*.*?\\*/", "");
-    assertThat(options(help.text())).isEqualTo(options(code));
+    StringBuilder code = new StringBuilder();
+    for (String source : sources.split(" ")) {
+      // Comments name options of other programs.
+      code.append(Files.readString(ROOT.resolve(source)).replaceAll("(?s)/\\*.*?\\*/", ""));
+    }
+    assertThat(options(help.text())).isEqualTo(options(code.toString()));
   }
 
   private static List<String> options(String text) {

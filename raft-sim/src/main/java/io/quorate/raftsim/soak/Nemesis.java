@@ -137,7 +137,7 @@ final class Nemesis {
         List<Long> leader = targets.leader();
         tell("full disk of " + leader);
         command(leader, "full true");
-        command(leader, "neighbour"); // Uses up what the log has set aside.
+        command(leader, "neighbour"); // Uses up what the log has preallocated.
       }
       case 2 -> {
         List<Long> behind = targets.some(1);
