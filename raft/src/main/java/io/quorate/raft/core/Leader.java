@@ -130,6 +130,14 @@ final class Leader {
         && (ack.commitIndex() < ack.matchIndex() || ack.commitIndex() >= state.commitIndex);
   }
 
+  /**
+   * Whether a member that has lost data is in a later term. It sends no other message that would
+   * tell, and only a leader of its term or a later one can take it in again.
+   */
+  boolean isOutdatedBy(long from, StartMessage.Started started) {
+    return started.lost() && started.term() > state.term && followers.of(from) != null;
+  }
+
   /** A node has started: what it acknowledged before does not count. */
   void onStarted(long from, StartMessage.Started started) {
     followers.started(from);

@@ -151,6 +151,9 @@ public final class RaftCore {
     }
     switch (message) {
       case StartMessage.Started started -> {
+        if (leading != null && leading.isOutdatedBy(from, started)) {
+          follow(started.term(), 0);
+        }
         starts.onStarted(from, started, leading != null, leading != null && leading.isReady());
         if (leading != null) {
           leading.onStarted(from, started);

@@ -174,6 +174,19 @@ class LostDataTest {
     assertThat(one.term()).isEqualTo(9);
   }
 
+  /**
+   * An emptied node campaigns when leadership is transferred to it, before it knows of its loss.
+   */
+  @Test
+  void a_leader_takes_over_the_term_of_a_member_that_has_lost_data() {
+    OneCore one = core(Starts.NONE.started(7)).elected();
+    one.receive(4, lost(9, 0));
+    assertThat(one.core.isLeader()).as("after one that is no member").isTrue();
+    one.receive(2, lost(9, 0));
+    assertThat(one.status().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(one.term()).isEqualTo(9);
+  }
+
   /** A late message of an earlier start is answered with what is known of the latest. */
   @Test
   void a_voter_does_not_take_the_answer_to_an_old_message_for_the_end_of_its_vote() {
