@@ -195,7 +195,7 @@ class CommitAnswersTest {
         sql -> {
           if (sql.contains("pg_current_xact_id")) {
             asked.complete(true);
-            goOn.join();
+            goOn.completeOnTimeout(false, 40, TimeUnit.SECONDS).join();
           }
         });
     assertThat(withdraw(banks)).isInstanceOf(Outcome.Pending.class);
