@@ -3,7 +3,7 @@ set -euo pipefail
 trap 'kill -9 $(jobs -p) 2>/dev/null || true; wait' EXIT
 NODE=(none "$@")
 declare -a pids
-# Most of the time goes into starting JVMs: they share the classes that the first command archives.
+# Most of the time goes into starting JVMs: they share the classes that one command archives.
 export QUICK='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:SharedArchiveFile=classes.jsa -Xlog:disable --enable-native-access=ALL-UNNAMED'
 
 cat >quorate <<'EOF'
@@ -11,7 +11,6 @@ cat >quorate <<'EOF'
 shift
 tool=operator.OperatorTool
 [ "$1" != recover ] || { tool=RecoverTool && shift; }
-[ -e classes.jsa ] || QUICK="$QUICK -XX:+AutoCreateSharedArchive"
 exec "$JAVA" $QUICK "io.quorate.raft.$tool" "$@"
 EOF
 chmod +x quorate
@@ -38,6 +37,7 @@ systemctl() { # start|stop|restart|kill unit...
 before() { # heading
   echo "# $1" | tee -a acks
   case $1 in
+  Grow) QUICK="$QUICK -XX:+AutoCreateSharedArchive" ./quorate raft status "${NODE[1]}" || true ;;
   'Replace a dead node')
     ./quorate raft transfer "${NODE[1]}" --node 3
     systemctl kill counters@3

@@ -7,13 +7,13 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.spi.ToolProvider;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -54,11 +54,20 @@ final class ManualTest {
         .toList();
   }
 
-  /** The JVM archives no classes from behind a directory. */
-  private static String jarsFirst() {
-    return Stream.of(System.getProperty("java.class.path").split(":", -1))
-        .sorted(Comparator.comparing(entry -> !entry.endsWith(".jar")))
-        .collect(Collectors.joining(":"));
+  /** The JVM archives classes from jars only. */
+  private String classPathOfJars() {
+    List<String> jars = new ArrayList<>();
+    for (String entry : System.getProperty("java.class.path").split(":", -1)) {
+      if (!entry.isEmpty() && Files.isDirectory(Path.of(entry))) {
+        String jar = directory.resolve(jars.size() + ".jar").toString();
+        ToolProvider tool = ToolProvider.findFirst("jar").orElseThrow();
+        assertThat(tool.run(System.out, System.err, "c0f", jar, "-C", entry, ".")).isZero();
+        jars.add(jar);
+      } else {
+        jars.add(entry);
+      }
+    }
+    return String.join(":", jars);
   }
 
   private static boolean isFree(int port) {
@@ -89,7 +98,7 @@ final class ManualTest {
     builder
         .environment()
         .put("JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    builder.environment().put("CLASSPATH", jarsFirst());
+    builder.environment().put("CLASSPATH", classPathOfJars());
     Process shell = builder.start();
     try {
       assertThat(shell.waitFor(20, TimeUnit.MINUTES) ? shell.exitValue() : -1)
