@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
-/** A disk that takes no change after {@link #close}, whoever still holds it or one of its files. */
+/** A disk that takes no change after {@link #close}, also not through a file that is still open. */
 final class ClosableDisk implements ForwardingDisk {
   private static final int WRITE_WAIT_SECONDS = 2;
 
