@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class TwoVersions {
   private static final String OTHER = ", other jars";
   private static final List<Load> LOADS = List.of(Load.platform(1), Load.platform(64));
-  private static final Schedule FULL = schedule(21, Duration.ofSeconds(30));
+  private static final Schedule FULL = schedule(75, Duration.ofSeconds(30));
   private static final Schedule QUICK = schedule(3, Duration.ofSeconds(2));
 
   /**
@@ -56,8 +56,8 @@ public final class TwoVersions {
         LOADS,
         Schedule.Turns.ROTATED,
         firstWarmup,
-        Duration.ofMillis(100),
-        Duration.ofMillis(400),
+        Duration.ofMillis(50),
+        Duration.ofMillis(200),
         Duration.ofHours(1));
   }
 
