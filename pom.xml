@@ -96,6 +96,7 @@
     <errorprone.version>2.52.0</errorprone.version>
     <google-java-format.version>1.37.0</google-java-format.version>
     <grpc.version>1.85.1</grpc.version>
+    <jboss-transaction-spi.version>8.0.0.Final</jboss-transaction-spi.version>
     <!-- The generator is published later than the libraries; what it writes fits newer ones. -->
     <grpc-generator.version>1.83.0</grpc-generator.version>
     <gson.version>2.14.0</gson.version>
@@ -806,6 +807,7 @@
                 <ignored>org.postgresql:postgresql</ignored>
                 <ignored>org.mariadb.jdbc:mariadb-java-client</ignored>
                 <ignored>io.agroal:agroal-pool</ignored>
+                <ignored>org.jboss:jboss-transaction-spi</ignored>
                 <ignored>org.springframework:spring-context</ignored>
                 <ignored>io.zonky.test.postgres:*</ignored>
               </ignoredUnusedDeclaredDependencies>

@@ -205,7 +205,7 @@
       <dependency>
         <groupId>org.jboss</groupId>
         <artifactId>jboss-transaction-spi</artifactId>
-        <version>8.0.0.Final</version>
+        <version>${jboss-transaction-spi.version}</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>

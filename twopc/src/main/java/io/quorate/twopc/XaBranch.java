@@ -40,6 +40,10 @@ final class XaBranch implements Branch {
   private final Xid xid;
   private final Home home;
   private final @Nullable EnlistedConnection pinned;
+  private final @Nullable PostgresResource postgres;
+
+  /** Whether the driver's {@code autosave} is changed while the resource works for the branch. */
+  private boolean showsErrors;
 
   /** Whether the resource's work belongs to the branch now. */
   private boolean associated = true;
@@ -69,6 +73,13 @@ final class XaBranch implements Branch {
     this.resource = resource;
     this.home = home;
     this.pinned = pinned;
+    postgres = PostgresResource.behind(resource);
+    showErrors();
+  }
+
+  /** Errors on a connection of our own are seen where they happen. */
+  private void showErrors() {
+    showsErrors = pinned == null && postgres != null && postgres.showErrors();
   }
 
   @Override
@@ -101,6 +112,10 @@ final class XaBranch implements Branch {
     if (associated || (suspended && !suspend)) {
       associated = false;
       suspended = suspend;
+      if (showsErrors && postgres != null) {
+        showsErrors = false;
+        postgres.hideErrorsAgain();
+      }
       resource.end(xid, flag);
     }
   }
@@ -111,6 +126,7 @@ final class XaBranch implements Branch {
       resource.start(xid, suspended ? XAResource.TMRESUME : XAResource.TMJOIN);
       associated = true;
       suspended = false;
+      showErrors();
     }
   }
 
@@ -132,10 +148,10 @@ final class XaBranch implements Branch {
         pinned.session().beforeCommit();
       }
       end(XAResource.TMSUCCESS);
-      if (isOnePhase && pinned == null && isOfPostgres()) {
+      if (isOnePhase && pinned == null && postgres != null) {
         // After an error that the application has ignored, the driver's commit is a rollback that
         // reports success. The query for prepared branches fails in such a transaction.
-        boolean unused = XaAnswers.holds(resource, id);
+        boolean unused = XaAnswers.holds(postgres.driver(), id);
       }
       return null;
     } catch (XAException failed) {
@@ -167,7 +183,7 @@ final class XaBranch implements Branch {
         return ended(NOTHING);
       }
       // PostgreSQL's driver votes yes for a transaction that an error has rolled back.
-      if (isOfPostgres() && !XaAnswers.holds(resource, id)) {
+      if (postgres != null && !isPreparedAt(postgres)) {
         return ended(new Verdict.No("it was rolled back by an earlier error"));
       }
       prepared = true;
@@ -181,8 +197,9 @@ final class XaBranch implements Branch {
     }
   }
 
-  private boolean isOfPostgres() {
-    return resource.getClass().getName().startsWith("org.postgresql.");
+  /** A wrapper may give the driver other ids: then only it can tell. */
+  private boolean isPreparedAt(PostgresResource found) throws XAException {
+    return XaAnswers.holds(found.driver(), id) || XaAnswers.holds(resource, id);
   }
 
   @Override
