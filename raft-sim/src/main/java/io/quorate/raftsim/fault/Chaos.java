@@ -203,7 +203,14 @@ public final class Chaos {
     node.disk().full(true);
     counts.fault("full");
     world.note("full", node.id(), 0, 0);
-    world.after(3 * howLong(random), () -> node.disk().full(false));
+    world.after(3 * howLong(random), () -> free(node));
+  }
+
+  /** After the end, a disk that is full was filled by someone else. */
+  private void free(SimNode node) {
+    if (!over) {
+      node.disk().full(false);
+    }
   }
 
   private void restart(SplittableRandom random) {
