@@ -168,11 +168,14 @@ final class LeaderCommands {
   }
 
   private String promote(Request request, TimeLimit time) {
-    Survey survey = nodes.survey(request.group());
-    if (kind(survey, id(request)).equals(NodeReport.LEARNER)) {
-      if (!survey.answers().containsKey(id(request))) {
+    String id = id(request);
+    Survey survey = nodes.survey(request.group(), time, now -> !now.failures().containsKey(id));
+    if (kind(survey, id).equals(NodeReport.LEARNER)) {
+      if (!survey.answers().containsKey(id)) {
         throw new OperatorException(
-            Reason.UNSAFE, "node " + id(request) + " does not answer: start it first");
+            Reason.UNSAFE,
+            "node %s does not answer (%s): start it first"
+                .formatted(id, survey.failures().get(id)));
       }
       change(request, new MembershipChange.Join(request.node()), time);
     }
@@ -192,10 +195,11 @@ final class LeaderCommands {
 
   private String remove(Request request, TimeLimit time) {
     String id = id(request);
-    Survey survey = nodes.survey(request.group());
+    Survey survey =
+        nodes.survey(
+            request.group(), time, now -> request.acceptsRisk() || now.spare(others(now, id)) >= 0);
     if (kind(survey, id).equals(NodeReport.VOTER)) {
-      Set<String> rest = survey.best().voters();
-      rest.remove(id);
+      Set<String> rest = others(survey, id);
       if (rest.isEmpty()) {
         throw new OperatorException(
             Reason.REFUSED,
@@ -212,15 +216,27 @@ final class LeaderCommands {
     return "node " + id + " is removed: stop it, or drop the group there";
   }
 
+  private static Set<String> others(Survey survey, String id) {
+    Set<String> voters = survey.best().voters();
+    voters.remove(id);
+    return voters;
+  }
+
+  private static List<String> successors(Survey survey) {
+    return others(survey, survey.self()).stream().filter(survey::works).toList();
+  }
+
+  private static boolean hasSuccessor(Survey survey, Request request) {
+    List<String> able = successors(survey);
+    return request.node() == 0 ? !able.isEmpty() : able.contains(id(request));
+  }
+
   private String transfer(Request request, TimeLimit time) {
     RaftNode node = nodes.node(request.group());
     if (request.node() != nodes.self()) {
-      Survey survey = nodes.survey(request.group());
-      List<String> able =
-          survey.best().voters().stream()
-              .filter(id -> !id.equals(survey.self()) && survey.works(id))
-              .toList();
-      if (request.node() == 0 ? able.isEmpty() : !able.contains(id(request))) {
+      Survey survey = nodes.survey(request.group(), time, now -> hasSuccessor(now, request));
+      List<String> able = successors(survey);
+      if (!hasSuccessor(survey, request)) {
         throw new OperatorException(
             Reason.REFUSED,
             "node: %s (expected: another voter that works, one of %s)"

@@ -17,12 +17,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Asks this node and the others. Thread-safe; methods block. */
 record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook addresses) {
   /** How long a consensus thread may take for a question; the network gets as much again. */
   static final Duration ANSWER_TIME = Duration.ofSeconds(2);
+
+  /** For how long nodes that are late are asked again before a command is refused. */
+  private static final Duration LATE_MAX = Duration.ofSeconds(20);
 
   long self() {
     return server.config().node();
@@ -104,6 +108,24 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
                       survey
                           .answers()
                           .put(NodeReport.text(id), report(group, id, addresses.all().get(id)))));
+    }
+  }
+
+  /**
+   * The same before a change. It is repeated while it does not allow the change and a node was
+   * late: one that is busy for a moment, as after its start, is no reason to refuse.
+   */
+  Survey survey(int group, TimeLimit time, Predicate<Survey> allows) {
+    TimeLimit patience = TimeLimit.of(LATE_MAX);
+    while (true) {
+      TimeLimit answers = TimeLimit.of(ANSWER_TIME);
+      Survey survey = survey(group);
+      boolean isAnyLate = answers.isOver() && !survey.failures().isEmpty();
+      boolean hasTime =
+          !patience.isOver() && time.left().compareTo(ANSWER_TIME.multipliedBy(2)) > 0;
+      if (!isAnyLate || !hasTime || allows.test(survey)) {
+        return survey;
+      }
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -161,7 +162,7 @@ public final class OperatorService implements AutoCloseable {
         yield Reply.done("");
       }
       case SNAPSHOT -> logged(request, snapshot(group, time));
-      case DROP -> logged(request, drop(group, request.acceptsRisk()));
+      case DROP -> logged(request, drop(group, request.acceptsRisk(), time));
       case ADD, ADD_LEARNER, REMOVE, PROMOTE, TRANSFER ->
           logged(request, leader.run(request, time));
     };
@@ -201,15 +202,16 @@ public final class OperatorService implements AutoCloseable {
         .toString();
   }
 
-  private String drop(int group, boolean acceptsRisk) {
+  private String drop(int group, boolean acceptsRisk, TimeLimit time) {
     RaftServer server = nodes.server();
     String self = NodeReport.text(nodes.self());
     if (!server.groups().contains(group)) {
       throw new OperatorException(
           Reason.REFUSED, "group: %s (expected: one of %s)".formatted(group, server.groups()));
     }
+    Predicate<Survey> isSafe = survey -> isOutside(survey.best(), self);
     if (!acceptsRisk
-        && (server.node(group) == null || !isOutside(nodes.survey(group).best(), self))) {
+        && (server.node(group) == null || !isSafe.test(nodes.survey(group, time, isSafe)))) {
       throw new OperatorException(
           Reason.UNSAFE,
           "no leader says that group %s does without node %s: remove the node first, or use --risk-losing-data"

@@ -24,6 +24,10 @@ record TimeLimit(long endNanos) {
     return Duration.ofNanos(Math.max(1_000_000, endNanos - Ticker.system().nanos()));
   }
 
+  boolean isOver() {
+    return Ticker.system().nanos() - endNanos >= 0;
+  }
+
   /** Waits a moment before another attempt; returns false if there is no time for one. */
   boolean pause() {
     LockSupport.parkNanos(PAUSE.toNanos());

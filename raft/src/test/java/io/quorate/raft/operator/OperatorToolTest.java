@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -141,6 +142,46 @@ final class OperatorToolTest {
     node(1).server.close();
     assertThat(run("status @2")).contains("no leader: start the voters");
     assertThat(run("drop @2 --risk-losing-data")).isEqualTo("0 group 0 is dropped on node 2");
+  }
+
+  /** Blocks the consensus thread, which runs what depends on a status that is not there yet. */
+  private static void occupy(RaftNode node, CompletableFuture<Void> until) {
+    Thread caller = Thread.currentThread();
+    boolean isOccupied = false;
+    while (!isOccupied) {
+      CompletableFuture<Boolean> isElsewhere = new CompletableFuture<>();
+      var unused =
+          node.status()
+              .thenRun(
+                  () -> {
+                    isElsewhere.complete(!Thread.currentThread().equals(caller));
+                    if (isElsewhere.join()) {
+                      until.join();
+                    }
+                  });
+      isOccupied = isElsewhere.join();
+    }
+  }
+
+  @Test
+  void a_node_that_is_late_with_its_answer_is_asked_again_before_a_refusal() {
+    start(1, Membership.of(1));
+    start(2, Membership.NONE);
+    assertThat(run("add @1 --node 2 --at @2 --learner")).isEqualTo("0 node 2 is a learner");
+    CompletableFuture<Void> goesOn = new CompletableFuture<>();
+    CompletableFuture<String> promoted;
+    try {
+      occupy(node(2).server.nodes().getFirst(), goesOn);
+      promoted =
+          CompletableFuture.supplyAsync(
+              () -> run("promote @1 --node 2"), Thread::startVirtualThread);
+      for (int i = 0; i < 2; i++) { // Each takes as long as an attempt of the promotion.
+        assertThat(run("status @1")).contains("node 2 does not answer");
+      }
+    } finally {
+      goesOn.complete(null);
+    }
+    assertThat(promoted.join()).isEqualTo("0 node 2 is a voter");
   }
 
   @Test
