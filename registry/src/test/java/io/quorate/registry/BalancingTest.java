@@ -62,6 +62,19 @@ class BalancingTest {
   }
 
   @Test
+  void names_are_resolved_again_on_the_channels_offload_executor() {
+    register(1);
+    SimChannel channel = channel();
+    world.pass(Duration.ofSeconds(1));
+    int before = channel.events;
+    channel.refreshNameResolution();
+    assertThat(channel.events).isEqualTo(before);
+    world.time.advance(Duration.ZERO);
+    assertThat(channel.events).isGreaterThan(before);
+    assertThat(channel.foreignResults).hasValue(0);
+  }
+
+  @Test
   void b7_a_thousand_servers_get_connections_from_few_clients_each() {
     List<Registration> servers = new ArrayList<>();
     for (int port = 1; port <= 1_000; port++) {

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
             throw new AssertionError(failure);
           });
   private final NameResolver resolver;
+  private final Thread owner = Thread.currentThread();
   private @Nullable LoadBalancer balancer;
   private LoadBalancer.@Nullable SubchannelPicker picker;
 
@@ -57,6 +59,9 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
 
   /** How often the balancer was told something, or told something itself. */
   int events;
+
+  /** How many results came on another thread, where they would race with virtual time. */
+  final AtomicInteger foreignResults = new AtomicInteger();
 
   /** The policy that the resolver has chosen. */
   private record Policy(LoadBalancerProvider provider, @Nullable Object config) {}
@@ -70,6 +75,7 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
             .setProxyDetector(server -> null)
             .setSynchronizationContext(context)
             .setScheduledExecutorService(timers)
+            .setOffloadExecutor(task -> time.after(Duration.ZERO, task))
             .setServiceConfigParser(new Policies())
             .setChannelLogger(getChannelLogger())
             .setArg(RegistryNameResolverProvider.REGISTRY, registry)
@@ -107,6 +113,9 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
     @Override
     public Status onResult2(NameResolver.ResolutionResult result) {
       events++;
+      if (!Thread.currentThread().equals(owner)) {
+        foreignResults.incrementAndGet();
+      }
       Policy policy =
           (Policy) requireNonNull(requireNonNull(result.getServiceConfig()).getConfig());
       if (balancer == null) {

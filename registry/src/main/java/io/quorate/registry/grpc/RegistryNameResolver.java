@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,9 @@ final class RegistryNameResolver extends NameResolver {
   private final SynchronizationContext context;
   private final ConfigOrError serviceConfig;
 
+  /** May wait for DNS. */
+  private final Executor lookups;
+
   /** Opened with the channel, not with its first call: etcd may be away by then. */
   private final ServiceView view;
 
@@ -90,6 +94,8 @@ final class RegistryNameResolver extends NameResolver {
     this.target = target;
     view = registry.view(target.service());
     context = args.getSynchronizationContext();
+    Executor offload = args.getOffloadExecutor();
+    lookups = offload == null ? Thread::startVirtualThread : offload;
     Map<String, Object> config = new HashMap<>();
     Map<String, ?> own = args.getArg(RegistryNameResolverProvider.SERVICE_CONFIG);
     if (own != null) {
@@ -117,7 +123,7 @@ final class RegistryNameResolver extends NameResolver {
   public void refresh() {
     Listener2 listener = told;
     if (listener != null && !(view.current().freshness() instanceof Freshness.Unknown)) {
-      Thread.ofVirtual().name("quorate-registry-names").start(() -> tell(listener));
+      lookups.execute(() -> tell(listener));
     }
   }
 
