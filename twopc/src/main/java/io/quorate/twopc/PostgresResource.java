@@ -1,7 +1,6 @@
 package io.quorate.twopc;
 
 import java.lang.reflect.Field;
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -54,9 +53,7 @@ record PostgresResource(XAResource driver) {
     Object holder = wrapper instanceof Proxy ? Proxy.getInvocationHandler(wrapper) : wrapper;
     for (Field field : FIELDS.get(holder.getClass())) {
       Object inner = read(field, holder);
-      if (inner instanceof XAResource
-          || inner instanceof XAConnection
-          || inner instanceof InvocationHandler) {
+      if (inner instanceof XAResource || inner instanceof XAConnection) {
         PostgresResource found = find(inner, wrappersLeft - 1);
         if (found != null) {
           return found;
