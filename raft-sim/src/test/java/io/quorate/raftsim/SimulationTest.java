@@ -31,9 +31,15 @@ final class SimulationTest {
   /** Each finds a mistake of {@code .ci/mutants} that hundreds of seeds before it do not. */
   @Test
   void seeds_that_find_rare_mistakes_find_none() {
-    for (long seed : new long[] {176, 208, 283, 713}) {
+    for (long seed : new long[] {176, 208, 283, 713, 1513}) {
       mixed(seed).run().requireSound();
     }
+  }
+
+  /** Its last full disk would be freed while the final check has filled the same one. */
+  @Test
+  void a_fault_that_has_ended_does_not_disturb_the_final_checks() {
+    mixed(900_640).faultyNanos(60_000_000_000L).run().requireSound();
   }
 
   @Test
