@@ -120,10 +120,11 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
     while (true) {
       TimeLimit answers = TimeLimit.of(ANSWER_TIME);
       Survey survey = survey(group);
-      boolean isAnyLate = answers.isOver() && !survey.failures().isEmpty();
+      boolean isAnyLate =
+          (answers.isOver() && !survey.failures().isEmpty()) || survey.isAnyReturning();
       boolean hasTime =
           !patience.isOver() && time.left().compareTo(ANSWER_TIME.multipliedBy(2)) > 0;
-      if (!isAnyLate || !hasTime || allows.test(survey)) {
+      if (!isAnyLate || !hasTime || allows.test(survey) || !patience.pause()) {
         return survey;
       }
     }

@@ -44,6 +44,12 @@ record Survey(String self, Map<String, NodeReport> answers, Map<String, String> 
         && best.followers().getOrDefault(id, NodeReport.SILENT).equals(NodeReport.SILENT);
   }
 
+  /** Whether a member has answered that the leader has not heard from again yet. */
+  boolean isAnyReturning() {
+    return best().members().keySet().stream()
+        .anyMatch(id -> answers.containsKey(id) && isSilent(id));
+  }
+
   /** Whether it is known to be able to acknowledge a command now. */
   boolean works(String id) {
     NodeReport node = answers.get(id);

@@ -163,25 +163,47 @@ final class OperatorToolTest {
     }
   }
 
-  @Test
-  void a_node_that_is_late_with_its_answer_is_asked_again_before_a_refusal() {
-    start(1, Membership.of(1));
-    start(2, Membership.NONE);
-    assertThat(run("add @1 --node 2 --at @2 --learner")).isEqualTo("0 node 2 is a learner");
+  /** Runs a command at node {@code at} while node {@code late} answers nothing for a time. */
+  private String runWhileLate(int late, int at, String command) {
     CompletableFuture<Void> goesOn = new CompletableFuture<>();
-    CompletableFuture<String> promoted;
+    CompletableFuture<String> printed;
     try {
-      occupy(node(2).server.nodes().getFirst(), goesOn);
-      promoted =
-          CompletableFuture.supplyAsync(
-              () -> run("promote @1 --node 2"), Thread::startVirtualThread);
-      for (int i = 0; i < 2; i++) { // Each takes as long as an attempt of the promotion.
-        assertThat(run("status @1")).contains("node 2 does not answer");
+      occupy(node(late).server.nodes().getFirst(), goesOn);
+      printed = CompletableFuture.supplyAsync(() -> run(command), Thread::startVirtualThread);
+      for (int i = 0; i < 2; i++) { // Each takes as long as an attempt of the command.
+        assertThat(run("status @" + at)).startsWith("1 ");
       }
     } finally {
       goesOn.complete(null);
     }
-    assertThat(promoted.join()).isEqualTo("0 node 2 is a voter");
+    return printed.join();
+  }
+
+  private void startWithLearner() {
+    start(1, Membership.of(1));
+    start(2, Membership.NONE);
+    assertThat(run("add @1 --node 2 --at @2 --learner")).isEqualTo("0 node 2 is a learner");
+  }
+
+  @Test
+  void a_learner_that_is_late_with_its_answer_is_asked_again_before_a_refusal() {
+    startWithLearner();
+    assertThat(runWhileLate(2, 1, "promote @1 --node 2")).isEqualTo("0 node 2 is a voter");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"remove @1 --node 2, 0 node 2 is removed", "transfer @1 --node 3, 0 node 3 leads"})
+  void a_voter_that_is_late_with_its_answer_is_asked_again_before_a_refusal(
+      String command, String printed) {
+    startThree();
+    assertThat(runWhileLate(3, 1, command)).startsWith(printed);
+  }
+
+  @Test
+  void a_leader_that_is_late_with_its_answer_is_asked_again_before_a_drop_is_refused() {
+    startWithLearner();
+    assertThat(run("remove @1 --node 2")).startsWith("0 node 2 is removed");
+    assertThat(runWhileLate(1, 2, "drop @2")).isEqualTo("0 group 0 is dropped on node 2");
   }
 
   @Test
