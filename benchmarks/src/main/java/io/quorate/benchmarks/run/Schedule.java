@@ -96,10 +96,10 @@ public record Schedule(
                   bytes -> Stream.of(1, 64, 256, 1024).map(window -> Load.window(window, bytes)))
               .toList(),
           Turns.SHUFFLED,
-          Duration.ofSeconds(14),
+          Duration.ofSeconds(16),
           Duration.ofMillis(500),
           Duration.ofSeconds(2),
-          Duration.ofMinutes(20));
+          Duration.ofMinutes(25));
 
   /** A look, in less than three minutes. */
   public static final Schedule PROPOSALS_QUICK =

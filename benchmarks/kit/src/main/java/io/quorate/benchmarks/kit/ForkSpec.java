@@ -61,10 +61,19 @@ public record ForkSpec(
 
     /**
      * The loads to warm up with, in turn: all numbers of callers, as what is compiled under one is
-     * compiled again where another takes ways that it never took; or the deepest window.
+     * compiled again where another takes ways that it never took. Of windows, each depth with the
+     * payload of the deepest, which comes first: it runs the most code in a short warm-up.
      */
     List<Load> warming() {
-      return deepest() instanceof Load.Window ? List.of(deepest()) : loads;
+      if (!(deepest() instanceof Load.Window deepest)) {
+        return loads;
+      }
+      return loads.stream()
+          .map(Load::inFlight)
+          .distinct()
+          .sorted(Comparator.reverseOrder())
+          .<Load>map(inFlight -> Load.window(inFlight, deepest.payloadBytes()))
+          .toList();
     }
 
     /** The load with the most in flight; of several the first. */

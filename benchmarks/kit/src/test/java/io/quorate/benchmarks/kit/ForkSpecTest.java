@@ -68,14 +68,14 @@ final class ForkSpecTest {
   }
 
   @Test
-  void deepest_load_is_the_first_of_those_with_the_most_in_flight() {
+  void windows_warm_up_in_all_their_depths_from_the_first_of_the_deepest() {
     List<Load> loads =
         List.of(
             Load.window(1, 16), Load.window(64, 16), Load.window(64, 1024), Load.window(1, 1024));
     ForkSpec.Measure measure =
         new ForkSpec.Measure(loads, Duration.ZERO, Duration.ZERO, Duration.ZERO);
     assertThat(measure.deepest()).isEqualTo(Load.window(64, 16));
-    assertThat(measure.warming()).containsExactly(Load.window(64, 16));
+    assertThat(measure.warming()).containsExactly(Load.window(64, 16), Load.window(1, 16));
   }
 
   @Test
