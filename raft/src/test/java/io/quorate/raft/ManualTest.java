@@ -102,7 +102,7 @@ final class ManualTest {
     Process shell = builder.start();
     try {
       assertThat(shell.waitFor(20, TimeUnit.MINUTES) ? shell.exitValue() : -1)
-          .as(Files.readString(output))
+          .as("%s%s", Files.readString(output), logs())
           .isZero();
     } finally {
       shell.destroy();
@@ -116,6 +116,18 @@ final class ManualTest {
             "node 7 has a full disk",
             "2 of 3 voters unreachable");
     check(Files.readString(directory.resolve("acks")));
+  }
+
+  /** What the nodes have logged: the directory is gone when somebody reads of a failure. */
+  private String logs() throws IOException {
+    StringBuilder logs = new StringBuilder();
+    for (int node = 1; node <= NODES; node++) {
+      Path log = directory.resolve("log-" + node);
+      if (Files.exists(log)) {
+        logs.append("# node ").append(node).append('\n').append(Files.readString(log));
+      }
+    }
+    return logs.toString();
   }
 
   /** If an acknowledged command were lost, its sum would be told a second time. */
