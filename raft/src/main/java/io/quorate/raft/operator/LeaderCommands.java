@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,17 +34,27 @@ final class LeaderCommands {
     this.nodes = nodes;
   }
 
-  /** Repeats what had no effect because the leader or the members were changing. */
   String run(Request request, TimeLimit time) {
-    TimeLimit patience = TimeLimit.of(LEADER_WAIT);
+    return request.recipient() == null
+        ? repeat(() -> attempt(request, time), time, () -> TimeLimit.of(LEADER_WAIT))
+        : attempt(request, time);
+  }
+
+  /**
+   * Repeats what had no effect because the leader or the members were changing.
+   *
+   * @param leaderWait begins with the first failure: an attempt may have waited for late nodes
+   */
+  static String repeat(Supplier<String> attempt, TimeLimit time, Supplier<TimeLimit> leaderWait) {
+    TimeLimit patience = null;
     while (true) {
       try {
-        return attempt(request, time);
+        return attempt.get();
       } catch (OperatorException e) {
-        if (e.reason() != Reason.UNAVAILABLE
-            || request.recipient() != null
-            || !time.pause()
-            || !patience.pause()) {
+        if (patience == null) {
+          patience = leaderWait.get();
+        }
+        if (e.reason() != Reason.UNAVAILABLE || !time.pause() || !patience.pause()) {
           throw e;
         }
       }
