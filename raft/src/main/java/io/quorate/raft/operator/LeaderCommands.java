@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -264,6 +266,15 @@ final class LeaderCommands {
           node.transferLeadership(Long.parseUnsignedLong(to)),
           "no other node leads yet: see status");
     }
-    return "node " + NodeReport.text(node.role().leader()) + " leads";
+    return "node " + NodeReport.text(awaitLeader(() -> node.role().leader(), time)) + " leads";
+  }
+
+  /** A node that has stepped down knows no leader until the next one has reached it. */
+  static long awaitLeader(LongSupplier known, TimeLimit time) {
+    AtomicLong leader = new AtomicLong();
+    time.until(
+        () -> leader.updateAndGet(none -> known.getAsLong()) != 0,
+        "no other node leads yet: see status");
+    return leader.get();
   }
 }

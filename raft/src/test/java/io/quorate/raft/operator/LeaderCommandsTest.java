@@ -29,6 +29,14 @@ final class LeaderCommandsTest {
   }
 
   @Test
+  void a_transfer_names_the_leader_once_there_is_one() {
+    assertThat(LeaderCommands.awaitLeader(() -> attempts.incrementAndGet() == 3 ? 7 : 0, ample))
+        .isEqualTo(7);
+    assertThatThrownBy(() -> LeaderCommands.awaitLeader(() -> 0, over))
+        .hasMessageContaining("no other node leads yet");
+  }
+
+  @Test
   void a_command_fails_when_the_wait_for_a_leader_is_over() {
     assertThatThrownBy(() -> LeaderCommands.repeat(this::thirdSucceeds, ample, () -> over))
         .hasMessageContaining("no leader");
