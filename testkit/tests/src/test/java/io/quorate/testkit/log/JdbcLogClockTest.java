@@ -84,6 +84,7 @@ final class JdbcLogClockTest {
         for (Future<Instant> one : all) {
           assertThat(one.get(30, SECONDS)).isBetween(before, before.plus(CEILING));
         }
+        awaitThat(() -> asked.get() > 0); // The callers may give up before the raise has begun.
         assertThat(asked).as("one raises the ceiling for all").hasValue(1);
       } finally {
         givenUp.countDown();
