@@ -171,7 +171,9 @@ final class OperatorToolTest {
       occupy(node(late).server.nodes().getFirst(), goesOn);
       printed = CompletableFuture.supplyAsync(() -> run(command), Thread::startVirtualThread);
       for (int i = 0; i < 2; i++) { // Each takes as long as an attempt of the command.
-        assertThat(run("status @" + at)).startsWith("1 ");
+        assertThat(run("status @" + at))
+            .startsWith("1 ")
+            .contains("node " + late + " does not answer");
       }
     } finally {
       goesOn.complete(null);
@@ -202,6 +204,8 @@ final class OperatorToolTest {
   @Test
   void a_leader_that_is_late_with_its_answer_is_asked_again_before_a_drop_is_refused() {
     startWithLearner();
+    // A voter has the log for certain; a node with an empty one is dropped without asking.
+    assertThat(run("promote @1 --node 2")).isEqualTo("0 node 2 is a voter");
     assertThat(run("remove @1 --node 2")).startsWith("0 node 2 is removed");
     assertThat(runWhileLate(1, 2, "drop @2")).isEqualTo("0 group 0 is dropped on node 2");
   }
