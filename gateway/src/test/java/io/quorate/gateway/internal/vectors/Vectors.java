@@ -72,12 +72,16 @@ public final class Vectors {
 
   /** The cases of a file whose options are ours; without the file the test is skipped. */
   public static List<JsonNode> read(String name) throws IOException {
-    Path file = Path.of(System.getProperty("quorate.vectors", ""), "transcoding", name);
-    assumeTrue(Files.exists(file), "needs -Dquorate.vectors=FOLDER with transcoding/" + name);
-    return Files.readAllLines(file).stream()
+    return Files.readAllLines(file(name)).stream()
         .map(line -> JsonMapper.shared().readTree(line))
         .filter(each -> options(each).entrySet().stream().allMatch(Vectors::isOurs))
         .toList();
+  }
+
+  private static Path file(String name) {
+    Path file = Path.of(System.getProperty("quorate.vectors", ""), "transcoding", name);
+    assumeTrue(Files.exists(file), "needs -Dquorate.vectors=FOLDER with transcoding/" + name);
+    return file;
   }
 
   private static Map<?, ?> options(JsonNode each) {
@@ -98,9 +102,10 @@ public final class Vectors {
     return ours.equals(option.getValue());
   }
 
-  /** The messages that the cases name. */
+  /** The messages that the cases name; without the vectors the test is skipped. */
   public static Map<String, Descriptor> messages()
       throws IOException, DescriptorValidationException {
+    Path unused = file("protos"); // The build compiles the descriptors from these.
     Map<String, FileDescriptor> files = new HashMap<>();
     Map<String, Descriptor> messages = new HashMap<>();
     try (InputStream in = Files.newInputStream(Path.of("target", "vectors.pb"))) {
