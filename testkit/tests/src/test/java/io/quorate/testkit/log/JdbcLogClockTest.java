@@ -64,9 +64,43 @@ final class JdbcLogClockTest {
     log.close();
   }
 
+  /**
+   * The clock starts at its ceiling, so the first call begins a raise in the background. Later
+   * callers share a raise that is in flight, and would never reach a fault that is set after it.
+   */
+  private Instant nowWithNoRaiseInFlight() {
+    Instant start = log.now();
+    nanos.addAndGet(Duration.ofMillis(1).toNanos());
+    awaitThat(() -> log.now().isAfter(start));
+    return log.now();
+  }
+
+  @Test
+  void callers_share_a_raise_that_began_before_them() throws Exception {
+    CountDownLatch committing = new CountDownLatch(1);
+    CountDownLatch mayCommit = new CountDownLatch(1);
+    source.onCommit(
+        (connection, commit) -> {
+          committing.countDown();
+          await(mayCommit);
+          commit.run();
+        });
+    Instant before = log.now();
+    try {
+      await(committing);
+      source.onConnect(asked::incrementAndGet);
+      nanos.addAndGet(BEYOND.toNanos());
+      assertThat(log.now()).isBetween(before, before.plus(CEILING));
+      assertThat(asked).hasValue(0);
+    } finally {
+      mayCommit.countDown();
+    }
+    awaitThat(() -> !log.now().isBefore(before.plus(BEYOND)));
+  }
+
   @Test
   void nobody_waits_for_a_connection_to_learn_the_time() throws Exception {
-    Instant before = log.now();
+    Instant before = nowWithNoRaiseInFlight();
     nanos.addAndGet(BEYOND.toNanos());
     CountDownLatch givenUp = new CountDownLatch(1);
     source.onConnect(
@@ -95,7 +129,7 @@ final class JdbcLogClockTest {
   @Test
   void time_stands_still_without_an_error_and_the_database_is_not_asked_by_every_caller()
       throws Exception {
-    Instant before = log.now();
+    Instant before = nowWithNoRaiseInFlight();
     nanos.addAndGet(BEYOND.toNanos());
     List<Thread> raising = new CopyOnWriteArrayList<>();
     source.onConnect(

@@ -200,9 +200,10 @@ final class LogClock {
   }
 
   private void over(Raising current, @Nullable Throwable failure) {
-    settle(current.next(), failure);
     lock.lock();
     try {
+      // In one step: a caller that sees the result must be able to begin the next raise.
+      settle(current.next(), failure);
       raising = null;
     } finally {
       lock.unlock();
