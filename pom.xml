@@ -26,24 +26,24 @@
   </scm>
 
   <modules>
-    <module>bom</module>
+    <module>tools/bom</module>
     <module>core</module>
-    <module>build</module>
-    <module>testkit</module>
+    <module>tools/format</module>
+    <module>testing/testkit</module>
     <module>raft</module>
-    <module>raft-sim</module>
-    <module>etcd-api</module>
-    <module>etcd</module>
-    <module>etcd/sim</module>
+    <module>testing/raft-sim</module>
+    <module>etcd/api</module>
+    <module>etcd/server</module>
+    <module>testing/etcd-sim</module>
     <module>registry</module>
-    <module>registry/soak</module>
-    <module>registry-spring</module>
+    <module>testing/registry-soak</module>
+    <module>spring/registry</module>
     <module>resilience</module>
     <module>gateway</module>
     <module>saga</module>
     <module>tcc</module>
     <module>twopc</module>
-    <module>testkit/tests</module>
+    <module>testing/testkit-tests</module>
     <module>demo</module>
     <module>benchmarks/kit</module>
     <module>benchmarks/greeting</module>
@@ -506,7 +506,7 @@
                   <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
                   <argument>-cp</argument>
                   <argument>${house.root}/target/format/google-java-format-${google-java-format.version}-all-deps.jar</argument>
-                  <argument>${house.root}/build/Format.java</argument>
+                  <argument>${house.root}/tools/format/Format.java</argument>
                   <argument>${format.mode}</argument>
                   <argument>${house.root}</argument>
                   <argument>${house.root}/target/format/formatted-by-${google-java-format.version}.txt</argument>

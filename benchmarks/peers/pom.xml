@@ -13,18 +13,18 @@
   <description>Other projects as subjects, one module each, so that no two share a class path.</description>
 
   <modules>
-    <module>../peer-dbos</module>
-    <module>../peer-seata</module>
-    <module>../peer-jraft</module>
-    <module>../peer-ratis</module>
-    <module>../peer-microraft</module>
-    <module>../peer-atomikos</module>
-    <module>../peer-bitronix</module>
-    <module>../peer-narayana</module>
-    <module>../peer-jetcd</module>
-    <module>../peer-curator</module>
-    <module>../peer-vertx</module>
-    <module>../peer-armeria</module>
+    <module>dbos</module>
+    <module>seata</module>
+    <module>jraft</module>
+    <module>ratis</module>
+    <module>microraft</module>
+    <module>atomikos</module>
+    <module>bitronix</module>
+    <module>narayana</module>
+    <module>jetcd</module>
+    <module>curator</module>
+    <module>vertx</module>
+    <module>armeria</module>
   </modules>
 
   <properties>

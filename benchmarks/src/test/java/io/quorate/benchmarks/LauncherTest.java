@@ -60,9 +60,9 @@ final class LauncherTest {
     "wal,     core/src/main/java/io/quorate/core/wal/WalTool.java",
     "txlog,   core/src/main/java/io/quorate/core/tx/log/file/TransactionLogTool.java",
     "tx,      twopc/src/main/java/io/quorate/twopc/InDoubtTool.java",
-    "history, testkit/src/main/java/io/quorate/testkit/linearizability/CheckHistory.java",
-    "sim,     raft-sim/src/main/java/io/quorate/raftsim/Simulate.java",
-    "soak,    raft-sim/src/main/java/io/quorate/raftsim/soak/Soak.java",
+    "history, testing/testkit/src/main/java/io/quorate/testkit/linearizability/CheckHistory.java",
+    "sim,     testing/raft-sim/src/main/java/io/quorate/raftsim/Simulate.java",
+    "soak,    testing/raft-sim/src/main/java/io/quorate/raftsim/soak/Soak.java",
     "demo,    demo/src/main/java/io/quorate/demo/Options.java"
   })
   void help_of_a_command_names_the_options_that_its_program_takes(String command, String sources)

@@ -17,7 +17,7 @@ record Allowance(String rule, String where, String why) {
       List.of(
           new Allowance(
               "open-classes",
-              "testkit/src/main/java/io/quorate/testkit/log/TransactionLogContract.java",
+              "testing/testkit/src/main/java/io/quorate/testkit/log/TransactionLogContract.java",
               "a contract test is made to be extended by authors of other logs"),
           new Allowance(
               "purity",

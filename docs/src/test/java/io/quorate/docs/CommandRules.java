@@ -50,7 +50,7 @@ final class CommandRules {
 
   /** The names of the mistakes that {@code .ci/drill} makes. */
   static List<String> mutants() {
-    String[] patches = House.ROOT.resolve(".ci/mutants").toFile().list();
+    String[] patches = House.ROOT.resolve("testing/mutants").toFile().list();
     return patches == null
         ? List.of()
         : Stream.of(patches).map(patch -> patch.replace(".patch", "")).toList();

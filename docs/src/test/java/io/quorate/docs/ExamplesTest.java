@@ -22,7 +22,7 @@ final class ExamplesTest {
       List.of("mvnw", "mvnw.cmd", ".mvn/wrapper/maven-wrapper.properties");
   private static final Pattern DEPENDENCY =
       Pattern.compile(
-          "<groupId>io.quorate</groupId>\\s*<artifactId>quorate-([\\w-]+)</artifactId>"
+          "<groupId>io.quorate</groupId>\\s*<artifactId>(quorate-[\\w-]+)</artifactId>"
               + "\\s*<version>([^<]*)</version>");
 
   private static List<Path> projects() {
@@ -40,7 +40,7 @@ final class ExamplesTest {
   @Test
   void every_published_module_has_one() {
     assertThat(projects().stream().flatMap(ExamplesTest::dependencies).map(found -> found.group(1)))
-        .containsAll(House.published());
+        .containsAll(House.published().stream().map(House::artifactId).toList());
   }
 
   @Test

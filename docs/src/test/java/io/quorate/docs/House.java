@@ -22,9 +22,6 @@ final class House {
   /** Modules that are run or read, not depended on: they may use every other module. */
   static final Set<String> APPLICATIONS = Set.of("demo", "benchmarks", "docs");
 
-  private static final Set<String> UNPUBLISHED =
-      Set.of("testkit/tests", "etcd/sim", "registry/soak");
-
   /**
    * The published modules, and for each the other modules it may depend on. A module that is not
    * here does not pass: a new module needs its row.
@@ -109,14 +106,17 @@ final class House {
   private static final Pattern VERSION =
       Pattern.compile("<artifactId>quorate-parent</artifactId>\\s*<version>([^<]+)</version>");
 
+  private static final Pattern ARTIFACT_ID =
+      Pattern.compile("</parent>\\s*<artifactId>([^<]+)</artifactId>");
+
   private House() {}
 
   /**
-   * The folders, relative to the root, that hold a Maven module with Java in it; sorted. Examples
-   * are no modules: they use what is published.
+   * The folders, relative to the root, that hold a Maven module with sources; sorted. Examples are
+   * no modules: they use what is published.
    */
   static List<String> modules() {
-    try (Stream<Path> found = Files.find(ROOT, 3, (path, attributes) -> path.endsWith("pom.xml"))) {
+    try (Stream<Path> found = Files.find(ROOT, 4, (path, attributes) -> path.endsWith("pom.xml"))) {
       return found
           .map(Path::getParent)
           .filter(dir -> Files.isDirectory(dir.resolve("src")))
@@ -129,12 +129,26 @@ final class House {
     }
   }
 
-  /** Those of {@link #modules()} that users depend on. */
+  /** Those of {@link #modules()} that users depend on: the artifacts of the BOM. */
   static List<String> published() {
+    String bom = Specimen.read(ROOT.resolve("tools/bom/pom.xml"));
     return modules().stream()
-        .filter(module -> !APPLICATIONS.contains(module.split("/")[0]))
-        .filter(module -> !UNPUBLISHED.contains(module))
+        .filter(module -> bom.contains("<artifactId>" + artifactId(module) + "</artifactId>"))
         .toList();
+  }
+
+  /** The artifact that a folder builds. Artifact ids are released and do not follow the folders. */
+  static String artifactId(String module) {
+    Matcher id = ARTIFACT_ID.matcher(Specimen.read(ROOT.resolve(module).resolve("pom.xml")));
+    if (!id.find()) {
+      throw new IllegalStateException(module + "/pom.xml: no artifactId after the parent");
+    }
+    return id.group(1);
+  }
+
+  /** The folder of a published module's chapter. */
+  static String chapter(String module) {
+    return module.equals("etcd/server") ? "etcd" : module;
   }
 
   /** The version of all modules, as the parent pom has it. */

@@ -22,7 +22,7 @@ final class PageRules {
 
   /** Chapters, references and operations; not decisions, nor the files GitHub expects. */
   private static final Pattern PAGE =
-      Pattern.compile("(?:[\\w-]+/)?README\\.md|docs/(?:reference/|operations/)?[\\w-]+\\.md");
+      Pattern.compile("(?!docs/adr/)(?:[\\w-]+/)*README\\.md|docs/(?:reference/|operations/)?[\\w-]+\\.md");
 
   private static final Pattern HEADING = Pattern.compile("(?m)^## ");
   private static final Pattern TITLE = Pattern.compile("(?m)^# (.*)$");
@@ -86,17 +86,21 @@ final class PageRules {
     return findings;
   }
 
-  /** Before its first heading, a module's chapter has all that a reader needs to begin. */
-  List<Finding> firstScreens(List<String> modules, String version) {
+  /**
+   * Before its first heading, a module's chapter has all that a reader needs to begin.
+   *
+   * @param chapters the artifact id for the folder of each chapter
+   */
+  List<Finding> firstScreens(Map<String, String> chapters, String version) {
     List<Finding> findings = new ArrayList<>();
-    for (String module : modules) {
+    for (String module : chapters.keySet()) {
       for (String name : List.of(module + "/README.md", module + "/README.zh-CN.md")) {
         Text text = texts.getOrDefault(name, new Text(name, ""));
         String first = HEADING.split(text.text(), 2)[0];
         int at = 0;
         for (String part :
             List.of(
-                "<artifactId>quorate-" + module + "</artifactId>",
+                "<artifactId>" + chapters.get(module) + "</artifactId>",
                 "<version>" + version + "</version>",
                 "<!-- file:examples/",
                 "/output.txt -->",

@@ -1,5 +1,7 @@
 package io.quorate.docs;
 
+import java.util.stream.Collectors;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.docs.TextRules.Text;
@@ -67,7 +69,9 @@ final class PagesTest {
 
   @Test
   void every_chapter_begins_with_a_program_that_runs() {
-    assertThat(pages.firstScreens(House.published(), House.version())).isEmpty();
+    Map<String, String> chapters =
+        House.published().stream().collect(Collectors.toMap(House::chapter, House::artifactId));
+    assertThat(pages.firstScreens(chapters, House.version())).isEmpty();
   }
 
   @Test
@@ -82,7 +86,7 @@ final class PagesTest {
 
   private static List<Finding> first(String english) {
     return pages("a/README.md", english, "a/README.zh-CN.md", FIRST_SCREEN)
-        .firstScreens(List.of("a"), "1");
+        .firstScreens(Map.of("a", "quorate-a"), "1");
   }
 
   @Test

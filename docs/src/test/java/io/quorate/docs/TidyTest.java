@@ -35,6 +35,14 @@ final class TidyTest {
     assertThat(main)
         .extracting(Source::name)
         .contains("core/src/main/java/io/quorate/core/tx/log/TransactionLog.java");
+    assertThat(House.modules())
+        .containsExactlyInAnyOrderElementsOf(
+            texts.stream()
+                .map(Text::name)
+                .filter(name -> name.matches("(?!examples/).*/src/(main|test)/(java|proto)/.*"))
+                .map(name -> name.substring(0, name.indexOf("/src/")))
+                .distinct()
+                .toList());
     assertThat(tests)
         .extracting(Source::name)
         .contains("docs/src/test/java/io/quorate/docs/TidyTest.java");

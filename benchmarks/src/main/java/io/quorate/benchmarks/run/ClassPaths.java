@@ -26,7 +26,7 @@ public record ClassPaths(Path home) {
           jars.stream().map(jar -> jar + File.pathSeparator).collect(Collectors.joining())
               + of(new SubjectSpec.Ours());
       case SubjectSpec.Peer(String module) -> {
-        Path target = home.resolve("peer-" + module).resolve("target");
+        Path target = home.resolve("peers").resolve(module).resolve("target");
         Path list = target.resolve("classpath.txt");
         if (!Files.exists(list)) {
           throw new IOException(

@@ -30,7 +30,7 @@ public record SubjectSpec(
   /**
    * The class path of a peer's own module.
    *
-   * @param module the folder {@code peer-MODULE}
+   * @param module the folder {@code peers/MODULE}
    */
   public record Peer(String module) implements Home {}
 

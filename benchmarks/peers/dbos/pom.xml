@@ -1,0 +1,23 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.quorate</groupId>
+    <artifactId>quorate-benchmarks-peers</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>quorate-benchmarks-dbos</artifactId>
+  <name>Quorate benchmarks: DBOS</name>
+  <description>DBOS Transact's durable workflows as a subject.</description>
+
+  <properties>
+    <module.name>io.quorate.benchmarks.peers.dbos</module.name>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.dbos</groupId>
+      <artifactId>transact</artifactId>
+    </dependency>
+  </dependencies>
+</project>
