@@ -28,26 +28,25 @@
   <modules>
     <module>tools/bom</module>
     <module>core</module>
-    <module>tools/format</module>
+    <module>testing/harness</module>
     <module>testing/testkit</module>
     <module>raft</module>
-    <module>testing/raft-sim</module>
     <module>etcd/api</module>
     <module>etcd/server</module>
-    <module>testing/etcd-sim</module>
     <module>registry</module>
-    <module>testing/registry-soak</module>
-    <module>spring/registry</module>
     <module>resilience</module>
     <module>gateway</module>
     <module>saga</module>
     <module>tcc</module>
     <module>twopc</module>
+    <module>spring/registry</module>
+    <module>testing/raft-sim</module>
+    <module>testing/etcd-sim</module>
+    <module>testing/registry-soak</module>
     <module>testing/testkit-tests</module>
     <module>demo</module>
     <module>benchmarks/kit</module>
     <module>benchmarks/greeting</module>
-    <module>benchmarks/peers</module>
     <module>benchmarks</module>
     <module>docs</module>
   </modules>
@@ -59,25 +58,22 @@
     <!-- The JDK the build looks for by itself, whichever `java` runs Maven. -->
     <jdk.toolchain.version>[21,)</jdk.toolchain.version>
     <house.root>${maven.multiModuleProjectDirectory}</house.root>
-    <!-- check: `verify` fails when a Java file is not formatted; apply: it is rewritten, at once. -->
+    <!-- check: -Plint fails when a Java file is not formatted; apply: it is rewritten, at once. -->
     <format.mode>check</format.mode>
     <format.apply>none</format.apply>
-    <werror>-Werror</werror>
-    <error.prone.options>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:ArrayRecordComponent:OFF</error.prone.options>
-    <error.prone>${error.prone.options}</error.prone>
-    <!-- Tests and code that is not published: checked with -Dall.checked, as it doubles the time of compilation. -->
-    <error.prone.unpublished>-g</error.prone.unpublished>
-    <!-- Container tests need Docker and run in the profile `containers`. -->
-    <surefire.excluded.groups>containers</surefire.excluded.groups>
+    <!-- The default tier: every test without one of these tags. Each has a profile of its name. -->
+    <surefire.excluded.groups>integration,containers,long</surefire.excluded.groups>
     <surefire.groups/>
     <surefire.reports>surefire-reports</surefire.reports>
     <quorate.vectors/>
     <quorate.released/>
-    <maven.test.skip>false</maven.test.skip>
-    <!-- Without the tests compiled, what only they use looks unused. -->
-    <dependencies.unchecked>${maven.test.skip}</dependencies.unchecked>
-    <!-- Coverage is measured on request, -Djacoco.skip=false: it slows tests down. -->
-    <jacoco.skip>true</jacoco.skip>
+    <dependencies.unchecked>false</dependencies.unchecked>
+    <!-- The artifacts of the BOM set this to false. -->
+    <unpublished>true</unpublished>
+    <maven.install.skip>${unpublished}</maven.install.skip>
+    <maven.deploy.skip>${unpublished}</maven.deploy.skip>
+    <maven.javadoc.skip>${unpublished}</maven.javadoc.skip>
+    <maven.source.skip>${unpublished}</maven.source.skip>
     <argLine/>
     <!--
       Test JVMs live for seconds to a minute. The second compiler tier takes half of a test's processor time and is
@@ -115,6 +111,7 @@
     <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
+    <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.14</postgresql.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -133,6 +130,11 @@
         <version>${project.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-harness</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
@@ -207,6 +209,11 @@
         <version>${common-protos.version}</version>
       </dependency>
       <dependency>
+        <groupId>info.picocli</groupId>
+        <artifactId>picocli</artifactId>
+        <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml.version}</version>
@@ -266,11 +273,6 @@
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-nop</artifactId>
-        <version>${slf4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-jdk14</artifactId>
         <version>${slf4j.version}</version>
       </dependency>
       <dependency>
@@ -342,6 +344,27 @@
         <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <!-- The embedded PostgreSQL and Testcontainers bring these in several versions. -->
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>1.21.0</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>2.21.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>3.20.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>1.28.0</version>
       </dependency>
       <dependency>
         <!-- Only the binaries a module names are taken: the default set is 60 MB of other platforms. -->
@@ -525,43 +548,18 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <!-- Forked, so that javac is the toolchain's and takes the -J flags Error Prone needs. -->
+            <!-- Forked, so that javac is the toolchain's and takes -J flags. -->
             <fork>true</fork>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>-Xlint:all,-processing,-serial,-classfile,-options,-this-escape</arg>
               <!-- javac's process lives for seconds: no time to pay for the second compiler, or for growing. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-Xms1g</arg>
               <arg>-J-Xmn600m</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -576,6 +574,11 @@
             </includes>
             <excludedGroups>${surefire.excluded.groups}</excludedGroups>
             <groups>${surefire.groups}</groups>
+            <!-- The console shows progress by module, and failures. All else is in the reports. -->
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <printSummary>false</printSummary>
+            <!-- Shutdown hooks stop PostgreSQL and delete its data, which takes a while on a busy disk. -->
+            <forkedProcessExitTimeoutInSeconds>300</forkedProcessExitTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${test.jvms}</forkCount>
             <reportsDirectory>${project.build.directory}/${surefire.reports}</reportsDirectory>
@@ -695,6 +698,11 @@
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
         </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-assembly-plugin</artifactId>
+          <version>3.8.0</version>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -718,106 +726,12 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <dependencies>
-          <dependency>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>extra-enforcer-rules</artifactId>
-            <version>1.12.1</version>
-          </dependency>
-        </dependencies>
-        <executions>
-          <execution>
-            <id>enforce</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireMavenVersion>
-                  <version>[3.8.7,)</version>
-                </requireMavenVersion>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                </requireJavaVersion>
-                <requirePluginVersions/>
-                <dependencyConvergence/>
-                <banDuplicatePomDependencyVersions/>
-              </rules>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Apart, so that a module that only measures other projects can turn it off. -->
-            <id>ban</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <banDuplicateClasses>
-                  <findAllDuplicates>true</findAllDuplicates>
-                </banDuplicateClasses>
-                <bannedDependencies>
-                  <message>One logging facade and one test stack: slf4j-api and JUnit Jupiter with AssertJ.</message>
-                  <excludes>
-                    <exclude>commons-logging:commons-logging</exclude>
-                    <exclude>log4j:log4j</exclude>
-                    <exclude>ch.qos.reload4j:reload4j</exclude>
-                    <exclude>junit:junit</exclude>
-                    <exclude>org.junit.vintage:*</exclude>
-                    <exclude>org.mockito:*</exclude>
-                    <exclude>org.projectlombok:lombok</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
             <id>formatter</id>
             <inherited>false</inherited>
             <phase>${format.apply}</phase>
-          </execution>
-          <execution>
-            <id>no dependency unused</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>analyze-only</goal>
-            </goals>
-            <configuration>
-              <skip>${dependencies.unchecked}</skip>
-              <failOnWarning>true</failOnWarning>
-              <ignoreUnusedRuntime>true</ignoreUnusedRuntime>
-              <ignoredUsedUndeclaredDependencies>
-                <ignored>*</ignored>
-              </ignoredUsedUndeclaredDependencies>
-              <ignoredUnusedDeclaredDependencies>
-                <!-- Every module has them. -->
-                <ignored>org.jspecify:jspecify</ignored>
-                <ignored>org.junit.jupiter:junit-jupiter</ignored>
-                <ignored>org.assertj:assertj-core</ignored>
-                <!-- Found by name while running. -->
-                <ignored>org.slf4j:slf4j-nop</ignored>
-                <ignored>org.slf4j:slf4j-simple</ignored>
-                <ignored>org.postgresql:postgresql</ignored>
-                <ignored>org.mariadb.jdbc:mariadb-java-client</ignored>
-                <ignored>io.agroal:agroal-pool</ignored>
-                <ignored>org.jboss:jboss-transaction-spi</ignored>
-                <ignored>org.springframework:spring-context</ignored>
-                <ignored>io.zonky.test.postgres:*</ignored>
-              </ignoredUnusedDeclaredDependencies>
-              <ignoredNonTestScopedDependencies>
-                <!-- What core brings along is not the dependent's to scope. -->
-                <ignored>io.opentelemetry:*</ignored>
-                <!-- Nor what gRPC does. -->
-                <ignored>com.google.guava:guava</ignored>
-              </ignoredNonTestScopedDependencies>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -833,10 +747,6 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
@@ -844,20 +754,32 @@
             <id>default-compile</id>
             <configuration>
               <compilerArgs combine.children="append">
-                <arg>${error.prone}</arg>
-                <arg>${werror}</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>${error.prone.unpublished}</arg>
+                <arg>-Werror</arg>
               </compilerArgs>
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- The installed poms name this one as their parent. Published poms are flattened instead. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <inherited>false</inherited>
+        <configuration>
+          <skip>false</skip>
+        </configuration>
       </plugin>
     </plugins>
   </build>
@@ -889,9 +811,7 @@
       </build>
     </profile>
     <profile>
-      <!--
-        ./mvnw install -DskipTests installs the artifacts and does not compile tests or check the format.
-      -->
+      <!-- With -DskipTests, tests are not compiled either. -->
       <id>artifacts-alone</id>
       <activation>
         <property>
@@ -901,8 +821,6 @@
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <!-- The plugin runs only the format check. -->
-        <exec.skip>true</exec.skip>
       </properties>
     </profile>
     <profile>
@@ -919,43 +837,209 @@
       </properties>
     </profile>
     <profile>
-      <id>all-checked</id>
-      <activation>
-        <property>
-          <name>all.checked</name>
-        </property>
-      </activation>
+      <!-- Only the tests that need installed servers, external test vectors or many processes. See .ci/run. -->
+      <id>integration</id>
       <properties>
-        <error.prone.unpublished>${error.prone.options}</error.prone.unpublished>
+        <surefire.groups>integration</surefire.groups>
+        <surefire.excluded.groups>containers,long</surefire.excluded.groups>
+        <surefire.reports>surefire-reports-integration</surefire.reports>
       </properties>
     </profile>
     <profile>
-      <!-- Only the tests that need Docker: ./mvnw -Pcontainers verify -->
+      <!-- Only the tests that need Docker. See .ci/containers. -->
       <id>containers</id>
       <properties>
         <surefire.groups>containers</surefire.groups>
         <surefire.excluded.groups/>
-        <!-- Their own folder, so that no report of the ordinary tests is overwritten. -->
         <surefire.reports>surefire-reports-containers</surefire.reports>
       </properties>
+    </profile>
+    <profile>
+      <!-- Only the long simulations, kill tests, upgrades and soaks. See .ci/long. -->
+      <id>long</id>
+      <properties>
+        <surefire.groups>long</surefire.groups>
+        <surefire.excluded.groups/>
+        <surefire.reports>surefire-reports-long</surefire.reports>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The other projects that benchmarks compare with. -->
+      <id>peers</id>
+      <modules>
+        <module>benchmarks/peers</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- ./mvnw verify -Djacoco.skip=false -->
+      <id>coverage</id>
+      <activation>
+        <property>
+          <name>jacoco.skip</name>
+          <value>false</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- ./mvnw -Plint test-compile: the format, Error Prone, NullAway, and the rules for dependencies. -->
+      <id>lint</id>
+      <modules>
+        <module>tools/format</module>
+      </modules>
+      <build>
+        <!-- Its classes do not replace those of the ordinary build. -->
+        <directory>${project.basedir}/target/lint</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/lint/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:ArrayRecordComponent:OFF</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.children="append">
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>extra-enforcer-rules</artifactId>
+                <version>1.12.1</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>enforce</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireMavenVersion>
+                      <version>[3.8.7,)</version>
+                    </requireMavenVersion>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                    </requireJavaVersion>
+                    <requirePluginVersions/>
+                    <dependencyConvergence/>
+                    <banDuplicatePomDependencyVersions/>
+                  </rules>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Apart, so that a module that only measures other projects can turn it off. -->
+                <id>ban</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <banDuplicateClasses>
+                      <findAllDuplicates>true</findAllDuplicates>
+                    </banDuplicateClasses>
+                    <bannedDependencies>
+                      <message>One logging facade and one test stack: slf4j-api and JUnit Jupiter with AssertJ.</message>
+                      <excludes>
+                        <exclude>commons-logging:commons-logging</exclude>
+                        <exclude>log4j:log4j</exclude>
+                        <exclude>ch.qos.reload4j:reload4j</exclude>
+                        <exclude>junit:junit</exclude>
+                        <exclude>org.junit.vintage:*</exclude>
+                        <exclude>org.mockito:*</exclude>
+                        <exclude>org.projectlombok:lombok</exclude>
+                      </excludes>
+                    </bannedDependencies>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>no dependency unused</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>analyze-only</goal>
+                </goals>
+                <configuration>
+                  <skip>${dependencies.unchecked}</skip>
+                  <failOnWarning>true</failOnWarning>
+                  <ignoreUnusedRuntime>true</ignoreUnusedRuntime>
+                  <ignoredUsedUndeclaredDependencies>
+                    <ignored>*</ignored>
+                  </ignoredUsedUndeclaredDependencies>
+                  <ignoredUnusedDeclaredDependencies>
+                    <!-- Every module has them. -->
+                    <ignored>org.jspecify:jspecify</ignored>
+                    <ignored>org.junit.jupiter:junit-jupiter</ignored>
+                    <ignored>org.assertj:assertj-core</ignored>
+                    <!-- Found by name while running. -->
+                    <ignored>org.slf4j:slf4j-nop</ignored>
+                    <ignored>org.slf4j:slf4j-simple</ignored>
+                    <ignored>org.postgresql:postgresql</ignored>
+                    <ignored>org.mariadb.jdbc:mariadb-java-client</ignored>
+                    <ignored>io.agroal:agroal-pool</ignored>
+                    <ignored>org.jboss:jboss-transaction-spi</ignored>
+                    <ignored>org.springframework:spring-context</ignored>
+                    <ignored>io.zonky.test.postgres:*</ignored>
+                  </ignoredUnusedDeclaredDependencies>
+                  <ignoredNonTestScopedDependencies>
+                    <!-- What core brings along is not the dependent's to scope. -->
+                    <ignored>io.opentelemetry:*</ignored>
+                    <!-- Nor what gRPC does. -->
+                    <ignored>com.google.guava:guava</ignored>
+                  </ignoredNonTestScopedDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- What is published: sources, Javadoc, complete poms, a bill of materials. -->
       <id>release</id>
       <build>
         <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-source-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>sources</id>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
@@ -1032,25 +1116,19 @@
             <extensions>true</extensions>
             <configuration>
               <publishingServerId>central</publishingServerId>
+              <!-- It ignores maven.deploy.skip. A test compares this list with the BOM. -->
               <excludeArtifacts>
-                <excludeArtifact>quorate-docs</excludeArtifact>
+                <excludeArtifact>quorate-parent</excludeArtifact>
+                <excludeArtifact>quorate-harness</excludeArtifact>
+                <excludeArtifact>quorate-etcd-sim</excludeArtifact>
+                <excludeArtifact>quorate-registry-soak</excludeArtifact>
+                <excludeArtifact>quorate-testkit-tests</excludeArtifact>
                 <excludeArtifact>quorate-demo</excludeArtifact>
+                <excludeArtifact>quorate-cli</excludeArtifact>
                 <excludeArtifact>quorate-benchmarks</excludeArtifact>
                 <excludeArtifact>quorate-benchmarks-kit</excludeArtifact>
-                <excludeArtifact>quorate-benchmarks-peers</excludeArtifact>
-                <excludeArtifact>quorate-benchmarks-dbos</excludeArtifact>
-                <excludeArtifact>quorate-benchmarks-seata</excludeArtifact>
-                <excludeArtifact>quorate-benchmarks-jraft</excludeArtifact>
-                <excludeArtifact>quorate-benchmarks-ratis</excludeArtifact>
-                <excludeArtifact>quorate-benchmarks-microraft</excludeArtifact>
-                <excludeArtifact>quorate-benchmarks-atomikos</excludeArtifact>
-                <excludeArtifact>quorate-benchmarks-bitronix</excludeArtifact>
-                <excludeArtifact>quorate-benchmarks-narayana</excludeArtifact>
-                <excludeArtifact>quorate-benchmarks-jetcd</excludeArtifact>
-                <excludeArtifact>quorate-benchmarks-curator</excludeArtifact>
                 <excludeArtifact>quorate-benchmarks-greeting</excludeArtifact>
-                <excludeArtifact>quorate-benchmarks-vertx</excludeArtifact>
-                <excludeArtifact>quorate-benchmarks-armeria</excludeArtifact>
+                <excludeArtifact>quorate-docs</excludeArtifact>
               </excludeArtifacts>
             </configuration>
           </plugin>

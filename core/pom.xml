@@ -11,6 +11,7 @@
   <description>The shared kernel: time, write-ahead log, transaction kernel, retry, telemetry.</description>
 
   <properties>
+    <unpublished>false</unpublished>
     <module.name>io.quorate.core</module.name>
     <!-- All other modules wait for this one. -->
     <test.jvms>2</test.jvms>

@@ -12,10 +12,6 @@
 
   <properties>
     <module.name>io.quorate.docs</module.name>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.install.skip>true</maven.install.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-    <maven.source.skip>true</maven.source.skip>
     <cyclonedx.skip>true</cyclonedx.skip>
     <!-- No other module is left to be built beside this one. -->
     <test.jvms>2</test.jvms>
@@ -98,20 +94,6 @@
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
       </plugin>
-      <plugin>
-        <!-- Last in the reactor: what the tests of any module covered, in every module. -->
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>aggregate</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>report-aggregate</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -119,11 +101,13 @@
     <profile>
       <!--
         The rules read the classes of all modules, so all are built first. No jar is used: what is not of test scope is in
-        the coverage report. To check pages alone, with less to build: ./mvnw -P '!after-all' -pl docs -am test
+        the coverage report. To check pages alone, with less to build: ./mvnw -Ddocs.only -pl docs -am test
       -->
       <id>after-all</id>
       <activation>
-        <activeByDefault>true</activeByDefault>
+        <property>
+          <name>!docs.only</name>
+        </property>
       </activation>
       <dependencies>
         <dependency>
@@ -189,6 +173,33 @@
           </exclusions>
         </dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <id>coverage</id>
+      <activation>
+        <property>
+          <name>jacoco.skip</name>
+          <value>false</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- Last in the reactor: what the tests of any module covered, in every module. -->
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>aggregate</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report-aggregate</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -11,6 +11,7 @@
   <description>HTTP and JSON for gRPC services: transcoding by google.api.http.</description>
 
   <properties>
+    <unpublished>false</unpublished>
     <module.name>io.quorate.gateway</module.name>
   </properties>
 
@@ -161,6 +162,11 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-harness</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -11,6 +11,7 @@
   <description>Raft: a pure consensus core, its log and snapshots on disk, and the node that runs them.</description>
 
   <properties>
+    <unpublished>false</unpublished>
     <module.name>io.quorate.raft</module.name>
     <test.jvms>2</test.jvms>
   </properties>
@@ -44,6 +45,11 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-harness</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -11,6 +11,7 @@
   <description>Services find each other through etcd.</description>
 
   <properties>
+    <unpublished>false</unpublished>
     <module.name>io.quorate.registry</module.name>
   </properties>
 
@@ -80,6 +81,11 @@
     <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-harness</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -11,6 +11,7 @@
   <description>Time limits, retries, circuit breakers and concurrency limits in one policy.</description>
 
   <properties>
+    <unpublished>false</unpublished>
     <module.name>io.quorate.resilience</module.name>
   </properties>
 
@@ -82,6 +83,11 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-harness</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

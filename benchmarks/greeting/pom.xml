@@ -12,12 +12,7 @@
   <description>The service that is called through gateways, for ours and for others.</description>
 
   <properties>
-    <error.prone>${error.prone.unpublished}</error.prone>
     <module.name>io.quorate.benchmarks.greeting</module.name>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.install.skip>true</maven.install.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-    <maven.source.skip>true</maven.source.skip>
     <cyclonedx.skip>true</cyclonedx.skip>
   </properties>
 

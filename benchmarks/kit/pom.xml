@@ -12,12 +12,7 @@
   <description>What runs inside a measured process: the subject's contract, the load and the clockwork.</description>
 
   <properties>
-    <error.prone>${error.prone.unpublished}</error.prone>
     <module.name>io.quorate.benchmarks.kit</module.name>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.install.skip>true</maven.install.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-    <maven.source.skip>true</maven.source.skip>
     <cyclonedx.skip>true</cyclonedx.skip>
   </properties>
 

@@ -28,11 +28,6 @@
   </modules>
 
   <properties>
-    <error.prone>${error.prone.unpublished}</error.prone>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.install.skip>true</maven.install.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-    <maven.source.skip>true</maven.source.skip>
     <cyclonedx.skip>true</cyclonedx.skip>
     <dbos.version>1.1.0-m6</dbos.version>
     <seata.version>2.6.0</seata.version>

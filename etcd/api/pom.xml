@@ -12,6 +12,7 @@
   <description>Messages and gRPC stubs of etcd's API v3.</description>
 
   <properties>
+    <unpublished>false</unpublished>
     <module.name>io.quorate.etcd.api</module.name>
     <!-- All classes are generated. -->
     <dependencies.unchecked>true</dependencies.unchecked>

@@ -12,6 +12,7 @@
   <description>An etcd node in the JVM, for development and tests.</description>
 
   <properties>
+    <unpublished>false</unpublished>
     <module.name>io.quorate.etcd</module.name>
   </properties>
 
@@ -90,6 +91,11 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-harness</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -12,6 +12,7 @@
   <description>Spring Boot applications register themselves in etcd, and call each other by name.</description>
 
   <properties>
+    <unpublished>false</unpublished>
     <module.name>io.quorate.registry.spring</module.name>
     <spring-boot.version>4.2.0</spring-boot.version>
     <spring-cloud-commons.version>5.1.0</spring-cloud-commons.version>

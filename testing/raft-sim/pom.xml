@@ -12,6 +12,7 @@
   <description>Runs whole Raft groups, and your state machine on them, in virtual time by seed, under faults and invariants.</description>
 
   <properties>
+    <unpublished>false</unpublished>
     <module.name>io.quorate.raftsim</module.name>
   </properties>
 

@@ -12,6 +12,7 @@
   <description>Deterministic simulation, fault injection and crash-point testing for distributed protocols.</description>
 
   <properties>
+    <unpublished>false</unpublished>
     <module.name>io.quorate.testkit</module.name>
   </properties>
 

@@ -13,8 +13,6 @@
   <description>Checks the format of all Java files, while other modules are built.</description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.install.skip>true</maven.install.skip>
     <cyclonedx.skip>true</cyclonedx.skip>
   </properties>
 
@@ -26,7 +24,7 @@
         <executions>
           <execution>
             <id>formatter</id>
-            <phase>verify</phase>
+            <phase>validate</phase>
           </execution>
         </executions>
       </plugin>
@@ -36,7 +34,7 @@
         <executions>
           <execution>
             <id>format</id>
-            <phase>verify</phase>
+            <phase>validate</phase>
           </execution>
         </executions>
       </plugin>

@@ -22,7 +22,6 @@ import io.quorate.benchmarks.report.ReportTable;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.ClassPaths;
 import io.quorate.benchmarks.run.Forks;
-import io.quorate.benchmarks.run.LiveProcesses;
 import io.quorate.benchmarks.run.PostgresServer;
 import io.quorate.benchmarks.run.SideBySide;
 import io.quorate.benchmarks.run.SubjectSpec;
@@ -33,6 +32,7 @@ import io.quorate.benchmarks.safety.SafetyRun;
 import io.quorate.benchmarks.safety.Trap;
 import io.quorate.benchmarks.subjects.GatewayNeeds;
 import io.quorate.core.time.Ticker;
+import io.quorate.harness.ProcessGroup;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URISyntaxException;
@@ -186,7 +186,7 @@ public final class Bench {
 
   private Report withForks(Benchmark benchmark, Run run) throws Exception {
     Path work = workDirectory(benchmark.name());
-    try (LiveProcesses processes = LiveProcesses.guarded()) {
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
       Forks forks = new Forks(new ClassPaths(home), processes);
       if (benchmark.subjects().stream().noneMatch(SubjectSpec::database)) {
         return run.report(forks, work, null, Machine.here(work));
@@ -202,7 +202,7 @@ public final class Bench {
     Path work = workDirectory(DiscoveryReport.NAME);
     Machine machine = Machine.here(work).with(InstalledEtcd.version());
     ClassPaths classPaths = new ClassPaths(home);
-    try (LiveProcesses processes = LiveProcesses.guarded()) {
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
       DiscoveryRun.Measured measured =
           new DiscoveryRun(classPaths, processes, work, progress)
               .run(
@@ -231,7 +231,7 @@ public final class Bench {
   private boolean injectFaults() throws Exception {
     Path work = workDirectory(CommandLine.Safety.NAME);
     Machine idle = Machine.here(work);
-    try (LiveProcesses processes = LiveProcesses.guarded();
+    try (ProcessGroup processes = ProcessGroup.guarded();
         PostgresServer server = PostgresServer.start(work.resolve("postgres"))) {
       Machine machine = idle.with(server.describe());
       List<Finding> findings =
@@ -248,7 +248,7 @@ public final class Bench {
   private boolean failOver(boolean quick) throws Exception {
     Path work = workDirectory(FailoverReport.NAME);
     Machine idle = Machine.here(work);
-    try (LiveProcesses processes = LiveProcesses.guarded();
+    try (ProcessGroup processes = ProcessGroup.guarded();
         PostgresServer server = PostgresServer.start(work.resolve("postgres"))) {
       FailoverReport report =
           new FailoverRun(processes, server, work, progress)

@@ -8,10 +8,10 @@ import io.quorate.benchmarks.kit.ForkSpec;
 import io.quorate.benchmarks.run.ClassPaths;
 import io.quorate.benchmarks.run.ForkOutcome;
 import io.quorate.benchmarks.run.Forks;
-import io.quorate.benchmarks.run.LiveProcesses;
 import io.quorate.benchmarks.run.PostgresServer;
 import io.quorate.benchmarks.run.SubjectSpec;
-import io.quorate.benchmarks.run.WorkDirectory;
+import io.quorate.harness.ProcessGroup;
+import io.quorate.harness.WorkDirectory;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -84,7 +84,7 @@ final class TransactionsTest {
             WorkDirectory.emptied(work.resolve("trial")),
             subject.database() ? first : null,
             new ForkSpec.Count(TRANSACTIONS));
-    try (LiveProcesses processes = LiveProcesses.guarded()) {
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
       Forks forks = new Forks(new ClassPaths(Path.of("").toAbsolutePath()), processes);
       assertThat(forks.run(List.of(), subject.home(), spec, work.resolve("log.txt"), LIMIT))
           .isInstanceOf(ForkOutcome.Finished.class);

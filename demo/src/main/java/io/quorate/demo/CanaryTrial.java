@@ -1,8 +1,8 @@
 package io.quorate.demo;
 
 import io.quorate.demo.check.Finding;
-import io.quorate.demo.process.ChildProcess;
 import io.quorate.demo.view.Screen;
+import io.quorate.harness.ChildProcess;
 import java.io.IOException;
 
 /** A new version of the stock service answers a tenth of the looks, and is taken back. */

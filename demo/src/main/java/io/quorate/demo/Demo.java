@@ -2,7 +2,7 @@ package io.quorate.demo;
 
 import io.quorate.core.time.Ticker;
 import io.quorate.demo.database.Databases;
-import io.quorate.demo.process.Household;
+import io.quorate.demo.process.Launcher;
 import io.quorate.demo.view.Screen;
 import io.quorate.demo.view.Terminal;
 import java.io.FileDescriptor;
@@ -10,14 +10,9 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.logging.LogManager;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
-import java.util.logging.StreamHandler;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +27,7 @@ public final class Demo {
   private final Options options;
   private final Screen screen;
   private final RunFolder folder;
-  private final Household household;
+  private final Launcher launcher;
   private final ReentrantLock ending = new ReentrantLock();
   private volatile boolean interrupted;
   private boolean ended;
@@ -42,7 +37,7 @@ public final class Demo {
     this.options = options;
     this.screen = screen;
     this.folder = folder;
-    this.household = new Household(folder.logs());
+    this.launcher = new Launcher(folder.logs());
   }
 
   public static void main(String[] args) throws IOException {
@@ -73,17 +68,15 @@ public final class Demo {
   }
 
   /** What libraries log goes to a file, as in all other processes: the screen is for the story. */
-  private static void logTo(Path file) throws IOException {
-    LogManager.getLogManager().reset();
-    Logger.getLogger("")
-        .addHandler(new StreamHandler(Files.newOutputStream(file), new SimpleFormatter()));
+  private static void logTo(Path file) {
+    System.getProperties().putIfAbsent("org.slf4j.simpleLogger.logFile", file.toString());
   }
 
   private int run() {
     screen.line("Quorate demo, seed %d".formatted(options.seed()));
     boolean held = false;
     try {
-      Story story = new Story(options, screen, folder, household, Ticker.system());
+      Story story = new Story(options, screen, folder, launcher, Ticker.system());
       Databases databases = story.openDatabases();
       if (options.jdbcUrl().isPresent()) {
         toDrop = databases;
@@ -111,7 +104,7 @@ public final class Demo {
     try {
       if (!ended) {
         ended = true;
-        household.close();
+        launcher.close();
         if (interrupted) {
           screen.line("interrupted; all processes are ended");
         }

@@ -1,16 +1,13 @@
 package io.quorate.demo;
 
 import io.quorate.demo.discovery.EtcdMain;
-import io.quorate.demo.process.ChildProcess;
-import io.quorate.demo.process.Household;
-import io.quorate.demo.process.Program;
+import io.quorate.demo.process.Launcher;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.random.RandomGenerator;
 
 /** The shop's etcd: one process, whose address is the only one that all others are given. */
 final class Etcd {
@@ -18,17 +15,14 @@ final class Etcd {
    * Below the ports that systems give to connections: nobody gets this one while etcd is away, not
    * even those who try to reach it.
    */
-  private static final int PORT_MIN = 12_000;
+  private final Launcher launcher;
 
-  private static final int PORT_MAX = 30_000;
-
-  private final Household household;
   private final Path data;
   private final String url;
   private ChildProcess process;
 
-  private Etcd(Household household, Path data, String url) throws IOException {
-    this.household = household;
+  private Etcd(Launcher launcher, Path data, String url) throws IOException {
+    this.launcher = launcher;
     this.data = data;
     this.url = url;
     this.process = launch();
@@ -39,23 +33,10 @@ final class Etcd {
    *
    * @param data the folder for its data
    */
-  static Etcd start(Household household, Path data) throws IOException, InterruptedException {
-    Etcd etcd = new Etcd(household, data, "http://127.0.0.1:" + freePort());
-    etcd.process.awaitReady();
+  static Etcd start(Launcher launcher, Path data) throws IOException, InterruptedException {
+    Etcd etcd = new Etcd(launcher, data, "http://127.0.0.1:" + Ports.reserve());
+    etcd.process.awaitReady(EtcdMain.READY);
     return etcd;
-  }
-
-  /** A port that nobody listens at. */
-  static int freePort() {
-    RandomGenerator random = RandomGenerator.getDefault();
-    while (true) {
-      int port = random.nextInt(PORT_MIN, PORT_MAX);
-      try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return free.getLocalPort();
-      } catch (IOException taken) {
-        // The next one may be free.
-      }
-    }
   }
 
   private ChildProcess launch() throws IOException {
@@ -65,7 +46,7 @@ final class Etcd {
             "--listen-client-urls=" + url,
             // It is alone: no other member calls it.
             "--listen-peer-urls=http://127.0.0.1:0");
-    return household.start("etcd", new Program(EtcdMain.class, flags, Map.of(), EtcdMain.READY));
+    return launcher.start("etcd", EtcdMain.class, flags, Map.of());
   }
 
   String url() {
@@ -84,6 +65,6 @@ final class Etcd {
   /** Starts it again with its data; returns when it serves. */
   void restart() throws IOException, InterruptedException {
     process = launch();
-    process.awaitReady();
+    process.awaitReady(EtcdMain.READY);
   }
 }

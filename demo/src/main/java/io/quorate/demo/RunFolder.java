@@ -1,12 +1,10 @@
 package io.quorate.demo;
 
+import io.quorate.harness.WorkDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,11 +55,8 @@ record RunFolder(Path path) {
 
   /** Removes the folder with all that is in it. */
   void delete() {
-    try (Stream<Path> all = Files.walk(path)) {
-      List<Path> deepestFirst = all.sorted(Comparator.reverseOrder()).toList();
-      for (Path file : deepestFirst) {
-        Files.deleteIfExists(file);
-      }
+    try {
+      WorkDirectory.delete(path);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -11,13 +11,13 @@ import io.quorate.demo.discovery.Settings;
 import io.quorate.demo.load.ShopClient;
 import io.quorate.demo.load.Victim;
 import io.quorate.demo.order.OrderMain;
-import io.quorate.demo.process.ChildProcess;
-import io.quorate.demo.process.Household;
-import io.quorate.demo.process.Program;
+import io.quorate.demo.process.Launcher;
+import io.quorate.demo.process.Lifeline;
 import io.quorate.demo.service.ServiceMain;
 import io.quorate.demo.wire.OrdersGrpc;
 import io.quorate.demo.wire.StandingReply;
 import io.quorate.demo.wire.StandingRequest;
+import io.quorate.harness.ChildProcess;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Registry;
 import io.quorate.resilience.Importance;
@@ -45,7 +45,7 @@ final class Shop implements AutoCloseable {
   /** A server waits for its clients to leave, and for calls that are being answered. */
   private static final Duration END_MAX = Duration.ofSeconds(40);
 
-  private final Household household;
+  private final Launcher launcher;
   private final Databases databases;
   private final RunFolder folder;
   private final String etcd;
@@ -57,8 +57,8 @@ final class Shop implements AutoCloseable {
   private @Nullable ShopGateway gateway;
   private @Nullable ShopClient customers;
 
-  private Shop(Household household, Databases databases, RunFolder folder, String etcd) {
-    this.household = household;
+  private Shop(Launcher launcher, Databases databases, RunFolder folder, String etcd) {
+    this.launcher = launcher;
     this.databases = databases;
     this.folder = folder;
     this.etcd = etcd;
@@ -73,22 +73,22 @@ final class Shop implements AutoCloseable {
    *
    * @param etcd its URL
    */
-  static Shop open(Household household, Databases databases, RunFolder folder, String etcd)
+  static Shop open(Launcher launcher, Databases databases, RunFolder folder, String etcd)
       throws IOException, InterruptedException {
-    Shop shop = new Shop(household, databases, folder, etcd);
+    Shop shop = new Shop(launcher, databases, folder, etcd);
     try {
       for (Victim victim : Victim.values()) {
-        shop.running.put(victim, household.start(victim.lowerName(), shop.program(victim)));
+        shop.running.put(victim, shop.start(victim));
       }
       for (Victim victim : Victim.values()) {
-        shop.child(victim).awaitReady();
+        Lifeline.awaitReady(shop.child(victim));
         if (shop.awaitPort(victim) == 0) {
           throw new IOException(
               "%s was not found in the registry within %s; see its log"
                   .formatted(victim.lowerName(), Directory.FOUND_MAX));
         }
       }
-      shop.gateway = ShopGateway.start(household, folder.gateway(), etcd);
+      shop.gateway = ShopGateway.start(launcher, folder.gateway(), etcd);
       shop.customers = new ShopClient(shop.gateway.port());
       return shop;
     } catch (IOException | InterruptedException | RuntimeException failed) {
@@ -97,18 +97,20 @@ final class Shop implements AutoCloseable {
     }
   }
 
-  private Program program(Victim victim) {
-    return program(victim, NamedServer.FIRST);
+  private ChildProcess start(Victim victim) throws IOException {
+    return start(victim.lowerName(), victim, NamedServer.FIRST);
   }
 
-  private Program program(Victim victim, String version) {
+  private ChildProcess start(String name, Victim victim, String version) throws IOException {
     Optional<Department> department = victim.department();
     return department.isPresent()
-        ? new Program(
+        ? launcher.start(
+            name,
             ServiceMain.class,
             List.of(department.get().name(), etcd, version),
             Map.of(ServiceMain.DATABASE_URL, databases.url(department.get())))
-        : new Program(
+        : launcher.start(
+            name,
             OrderMain.class,
             List.of(folder.coordinator().toString(), etcd, folder.known().toString()),
             Map.of());
@@ -128,8 +130,8 @@ final class Shop implements AutoCloseable {
    * Starts the next version of the stock service beside the present one; returns when it is found.
    */
   ChildProcess startNextStock() throws IOException, InterruptedException {
-    ChildProcess next = household.start("stock-2", program(Victim.STOCK, "2"));
-    next.awaitReady();
+    ChildProcess next = start("stock-2", Victim.STOCK, "2");
+    Lifeline.awaitReady(next);
     if (directory.awaitPort(Victim.STOCK, next.pid()) == 0) {
       throw new IOException("stock-2 was not found in the registry; see its log");
     }
@@ -168,9 +170,9 @@ final class Shop implements AutoCloseable {
   int kill(Victim victim) throws IOException, InterruptedException {
     child(victim).kill();
     int inFlight = victim == Victim.ORDER ? 0 : standing().getUnfinished();
-    ChildProcess next = household.start(victim.lowerName(), program(victim));
+    ChildProcess next = start(victim);
     running.put(victim, next);
-    Map<String, String> facts = next.awaitReady();
+    Map<String, String> facts = Lifeline.awaitReady(next);
     return victim == Victim.ORDER
         ? Integer.parseInt(facts.getOrDefault("unfinished", "0"))
         : inFlight;
@@ -241,13 +243,13 @@ final class Shop implements AutoCloseable {
   }
 
   private static void awaitEnd(ChildProcess child) throws IOException, InterruptedException {
-    if (!child.awaitEnd(END_MAX)) {
+    if (!child.awaitExit(END_MAX)) {
       throw new IOException(
           "%s did not end within %s; see its log".formatted(child.name(), END_MAX));
     }
   }
 
-  /** Closes what this process holds of the shop; the processes are the household's. */
+  /** Closes what this process holds of the shop; the processes are the launcher's. */
   @Override
   public void close() {
     if (customers != null) {

@@ -2,10 +2,10 @@ package io.quorate.demo;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import io.quorate.demo.discovery.GatewayMain;
-import io.quorate.demo.process.ChildProcess;
-import io.quorate.demo.process.Household;
-import io.quorate.demo.process.Program;
+import io.quorate.demo.process.Launcher;
 import io.quorate.demo.wire.Order;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,10 +23,10 @@ final class ShopGateway {
   private final int port;
   private final ChildProcess process;
 
-  private ShopGateway(Household household, Path folder, String etcd) throws IOException {
+  private ShopGateway(Launcher launcher, Path folder, String etcd) throws IOException {
     this.file = folder.resolve("gateway.yaml");
     this.etcd = etcd;
-    this.port = Etcd.freePort();
+    this.port = Ports.reserve();
     Files.createDirectories(folder);
     Files.write(
         folder.resolve("shop.pb"),
@@ -36,13 +36,8 @@ final class ShopGateway {
             .toByteArray());
     splitLooks(0);
     this.process =
-        household.start(
-            "gateway",
-            new Program(
-                GatewayMain.class,
-                List.of("--config", file.toString()),
-                Map.of(),
-                GatewayMain.READY));
+        launcher.start(
+            "gateway", GatewayMain.class, List.of("--config", file.toString()), Map.of());
   }
 
   /**
@@ -51,10 +46,10 @@ final class ShopGateway {
    * @param folder for its files
    * @param etcd the URL
    */
-  static ShopGateway start(Household household, Path folder, String etcd)
+  static ShopGateway start(Launcher launcher, Path folder, String etcd)
       throws IOException, InterruptedException {
-    ShopGateway gateway = new ShopGateway(household, folder, etcd);
-    gateway.process.awaitReady();
+    ShopGateway gateway = new ShopGateway(launcher, folder, etcd);
+    gateway.process.awaitReady(GatewayMain.READY);
     return gateway;
   }
 
@@ -94,7 +89,7 @@ final class ShopGateway {
   /** Ends it after its last call. */
   void end() throws IOException, InterruptedException {
     process.terminate();
-    if (!process.awaitEnd(END_MAX)) {
+    if (!process.awaitExit(END_MAX)) {
       throw new IOException("gateway did not end within " + END_MAX + "; see its log");
     }
   }

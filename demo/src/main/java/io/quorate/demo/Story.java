@@ -9,10 +9,11 @@ import io.quorate.demo.discovery.Settings;
 import io.quorate.demo.load.Answers;
 import io.quorate.demo.load.Opening;
 import io.quorate.demo.load.OrderMix;
-import io.quorate.demo.process.Household;
-import io.quorate.demo.process.Program;
+import io.quorate.demo.process.Launcher;
+import io.quorate.demo.process.Lifeline;
 import io.quorate.demo.view.Screen;
 import io.quorate.demo.wire.StandingReply;
+import io.quorate.harness.ChildProcess;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -31,16 +32,16 @@ final class Story {
   private final Options options;
   private final Screen screen;
   private final RunFolder folder;
-  private final Household household;
+  private final Launcher launcher;
   private final Ticker ticker;
   private final OrderMix mix;
   private final Answers answers = new Answers();
 
-  Story(Options options, Screen screen, RunFolder folder, Household household, Ticker ticker) {
+  Story(Options options, Screen screen, RunFolder folder, Launcher launcher, Ticker ticker) {
     this.options = options;
     this.screen = screen;
     this.folder = folder;
-    this.household = household;
+    this.launcher = launcher;
     this.ticker = ticker;
     this.mix = new OrderMix(options.seed(), options.orders());
   }
@@ -58,21 +59,17 @@ final class Story {
   }
 
   private String startPostgres() throws IOException, InterruptedException {
-    Program program =
-        new Program(
-            PostgresMain.class,
-            List.of(
-                folder.postgres().toString(),
-                folder.logs().resolve("postgres-server.log").toString()),
-            Map.of());
-    return household.start("postgres", program).awaitReady().getOrDefault("url", "");
+    ChildProcess keeper =
+        launcher.start(
+            "postgres", PostgresMain.class, List.of(folder.postgres().toString()), Map.of());
+    return Lifeline.awaitReady(keeper).getOrDefault("url", "");
   }
 
   /** Runs the shop on these databases; says whether every invariant holds. */
   boolean run(Databases databases) throws IOException, InterruptedException, SQLException {
-    Etcd etcd = Etcd.start(household, folder.etcd());
+    Etcd etcd = Etcd.start(launcher, folder.etcd());
     screen.tell("etcd", "one process of Quorate's own, at " + etcd.url());
-    try (Shop shop = Shop.open(household, databases, folder, etcd.url())) {
+    try (Shop shop = Shop.open(launcher, databases, folder, etcd.url())) {
       screen.tell(
           "services",
           "stock, payment, shipping and order, each a process with its own database or log");

@@ -2,8 +2,8 @@ package io.quorate.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedReader;
-import java.io.File;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Installed;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -11,7 +11,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Chromium without a window, with one page, by its DevTools protocol. */
 final class Browser implements AutoCloseable {
@@ -29,20 +27,14 @@ final class Browser implements AutoCloseable {
   private static final Pattern SOCKET = Pattern.compile("\"webSocketDebuggerUrl\": ?\"([^\"]+)\"");
   private static final Pattern VALUE = Pattern.compile("\"value\":\"((?:[^\"\\\\]|\\\\.)*)\"");
 
-  private final Process process;
+  private final ChildProcess process;
   private final HttpClient http = HttpClient.newHttpClient();
   private final WebSocket page;
   private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
-  private Browser(Process process, String url) throws IOException, InterruptedException {
+  private Browser(ChildProcess process, String url) throws IOException, InterruptedException {
     this.process = process;
-    String address = "";
-    try (BufferedReader lines = process.inputReader(UTF_8)) {
-      while (!address.startsWith("DevTools listening on ")) {
-        address = String.valueOf(lines.readLine());
-      }
-    }
-    String host = URI.create(address.substring(address.indexOf("ws://"))).getAuthority();
+    String host = URI.create(process.awaitReady("DevTools listening on ")).getAuthority();
     URI open = URI.create("http://" + host + "/json/new?" + URLEncoder.encode(url, UTF_8));
     HttpRequest request =
         HttpRequest.newBuilder(open).PUT(HttpRequest.BodyPublishers.noBody()).build();
@@ -56,21 +48,15 @@ final class Browser implements AutoCloseable {
             .join();
   }
 
-  static boolean isInstalled() {
-    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-        .anyMatch(folder -> Files.isExecutable(Path.of(folder, PROGRAM)));
-  }
-
   /**
    * Starts it.
    *
    * @param profile an empty folder
    */
   static Browser open(Path profile, String url) throws IOException, InterruptedException {
-    List<String> command =
+    List<String> options =
         new ArrayList<>(
             List.of(
-                PROGRAM,
                 "--headless",
                 "--disable-gpu",
                 "--disable-quic",
@@ -81,13 +67,13 @@ final class Browser implements AutoCloseable {
                 "--remote-debugging-port=0",
                 "--user-data-dir=" + profile));
     if (System.getProperty("user.name").equals("root")) {
-      command.add("--no-sandbox"); // It does not start for root otherwise.
+      options.add("--no-sandbox"); // It does not start for root otherwise.
     }
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    ChildProcess process = Installed.command(PROGRAM, options).start();
     try {
       return new Browser(process, url);
     } catch (IOException | RuntimeException e) {
-      end(process);
+      process.close();
       throw e;
     }
   }
@@ -133,15 +119,10 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  private static void end(Process process) {
-    process.descendants().forEach(ProcessHandle::destroyForcibly);
-    process.destroyForcibly().onExit().join();
-  }
-
   @Override
   public void close() {
     page.abort();
     http.shutdownNow();
-    end(process);
+    process.close();
   }
 }

@@ -2,7 +2,6 @@ package io.quorate.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,7 +78,6 @@ final class DemoTest {
 
   @Test
   void a_person_orders_on_the_page(@TempDir Path profile) throws Exception {
-    assumeTrue(Browser.isInstalled(), "no Chromium");
     try (Launched demo = Launched.demo(root, "--headless", "--orders", "400", "--no-kill")) {
       String line = demo.awaitLine("to order yourself: ");
       try (Browser browser = Browser.open(profile, line.substring(line.indexOf("http://")))) {

@@ -1,74 +1,63 @@
 package io.quorate.demo;
 
-import java.io.BufferedReader;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The demo as a process of its own, as a person starts it. */
 final class Launched implements AutoCloseable {
-  private static final long PATIENCE_SECONDS = 180;
-
   /** Signal 2 in a mask that starts with signal 1. */
   private static final long SIGINT_BIT = 1 << 1;
 
-  private final Process process;
-  private final BufferedReader lines;
+  private final ChildProcess process;
   private final List<String> read = new ArrayList<>();
 
-  private Launched(Process process) {
+  private Launched(ChildProcess process) {
     this.process = process;
-    this.lines = process.inputReader(StandardCharsets.UTF_8);
   }
 
   /**
    * @param root where its data go: below {@code demo/target/runs}
    */
   static Launched demo(Path root, String... options) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-XX:TieredStopAtLevel=1");
-    command.add("-Dquorate.root=" + root);
-    command.add("-cp");
-    command.add(System.getProperty("java.class.path"));
-    command.add(Demo.class.getName());
-    command.addAll(List.of(options));
-    return new Launched(new ProcessBuilder(command).redirectErrorStream(true).start());
+    return new Launched(
+        Command.java(
+                Demo.class,
+                Command.SHORT_LIVED,
+                "-Dquorate.root=" + root,
+                "-Dslf4j.internal.verbosity=ERROR")
+            .with(List.of(options))
+            .start());
   }
 
-  /** Reads on until a line contains {@code text}; fails with all that was said if none does. */
-  String awaitLine(String text) throws IOException {
-    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      read.add(line);
-      if (line.contains(text)) {
-        return line;
-      }
-    }
-    throw new AssertionError("no line with \"" + text + "\" in:\n" + String.join("\n", read));
+  /** Reads on until a line contains {@code text}; fails with all output if none does. */
+  String awaitLine(String text) throws InterruptedException {
+    do {
+      read.add(
+          process
+              .readLine()
+              .orElseThrow(() -> new AssertionError("no \"" + text + "\" in:\n" + output())));
+    } while (!read.getLast().contains(text));
+    return read.getLast();
   }
 
-  /** Reads to the end; the exit code. */
-  int awaitEnd() throws IOException, InterruptedException {
-    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      read.add(line);
-    }
-    if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-      throw new AssertionError("still running after:\n" + output());
-    }
-    return process.exitValue();
+  /** Reads to the end, and returns the exit code. */
+  int awaitEnd() throws InterruptedException {
+    read.addAll(process.remainingLines());
+    return process.awaitExit();
   }
 
   String output() {
     return String.join("\n", read);
   }
 
-  void signal(String name) throws IOException, InterruptedException {
-    new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
+  void signal(String name) throws IOException {
+    process.signal(name);
   }
 
   /**
@@ -90,7 +79,7 @@ final class Launched implements AutoCloseable {
   }
 
   void kill() {
-    process.destroyForcibly();
+    process.kill();
   }
 
   /**
@@ -99,7 +88,7 @@ final class Launched implements AutoCloseable {
    */
   List<ProcessHandle> family(Path root) {
     return Stream.concat(
-            process.descendants(),
+            process.handle().descendants(),
             ProcessHandle.allProcesses()
                 .filter(
                     other ->
@@ -111,7 +100,6 @@ final class Launched implements AutoCloseable {
 
   @Override
   public void close() {
-    process.descendants().forEach(ProcessHandle::destroyForcibly);
-    process.destroyForcibly();
+    process.close();
   }
 }

@@ -30,13 +30,14 @@ final class House {
       Map.ofEntries(
           Map.entry("core", Set.of()),
           Map.entry("testkit", Set.of("core")),
+          Map.entry("harness", Set.of()),
           Map.entry("raft", Set.of("core")),
           Map.entry("raftsim", Set.of("core", "raft", "testkit")),
           Map.entry("etcd", Set.of("core", "raft")),
-          Map.entry("etcdsim", Set.of("core", "raft", "raftsim", "testkit", "etcd")),
+          Map.entry("etcdsim", Set.of("core", "raft", "raftsim", "testkit", "etcd", "harness")),
           // Of etcd the messages and stubs alone.
           Map.entry("registry", Set.of("core", "etcd")),
-          Map.entry("registrysoak", Set.of("core", "etcd", "etcdsim", "registry")),
+          Map.entry("registrysoak", Set.of("core", "etcd", "etcdsim", "registry", "harness")),
           Map.entry("resilience", Set.of("core")),
           Map.entry("saga", Set.of("core")),
           Map.entry("tcc", Set.of("core")),

@@ -22,7 +22,8 @@ final class PageRules {
 
   /** Chapters, references and operations; not decisions, nor the files GitHub expects. */
   private static final Pattern PAGE =
-      Pattern.compile("(?!docs/adr/)(?:[\\w-]+/)*README\\.md|docs/(?:reference/|operations/)?[\\w-]+\\.md");
+      Pattern.compile(
+          "(?!docs/adr/)(?:[\\w-]+/)*README\\.md|docs/(?:reference/|operations/)?[\\w-]+\\.md");
 
   private static final Pattern HEADING = Pattern.compile("(?m)^## ");
   private static final Pattern TITLE = Pattern.compile("(?m)^# (.*)$");

@@ -1,12 +1,12 @@
 package io.quorate.docs;
 
-import java.util.stream.Collectors;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.docs.TextRules.Text;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 

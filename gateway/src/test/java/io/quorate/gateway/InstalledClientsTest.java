@@ -2,15 +2,15 @@ package io.quorate.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.gateway.shop.ShopProto;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Installed;
 import io.quorate.testkit.tls.Certificates;
-import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -72,20 +72,10 @@ class InstalledClientsTest {
     return scheme + "://localhost:" + gateway.address().getPort();
   }
 
-  private static void assumeInstalled(String program) {
-    assumeTrue(
-        List.of(System.getenv("PATH").split(File.pathSeparator)).stream()
-            .anyMatch(folder -> Files.isExecutable(Path.of(folder, program))),
-        program + ": not installed");
-  }
-
-  private static String run(String... command) throws Exception {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    try {
-      return new String(process.getInputStream().readAllBytes(), UTF_8);
-    } finally {
-      process.destroyForcibly().waitFor();
-    }
+  private static String run(String... command) throws IOException {
+    return Installed.command(command[0], List.of(command).subList(1, command.length))
+        .run()
+        .output();
   }
 
   @ParameterizedTest
@@ -97,7 +87,6 @@ class InstalledClientsTest {
         "https --http2"
       })
   void curl_speaks_both_versions_of_http(String how) throws Exception {
-    assumeInstalled("curl");
     String[] schemeAndVersion = how.split(" ");
     String url = address(schemeAndVersion[0]);
     String[] options = {"curl", "-sS", "--cacert", certificate.toString(), schemeAndVersion[1]};
@@ -119,7 +108,6 @@ class InstalledClientsTest {
   @ParameterizedTest
   @ValueSource(strings = {"http", "https"})
   void h2load_loses_no_request(String scheme) throws Exception {
-    assumeInstalled("h2load");
     assertThat(run("h2load", "-n2000", "-c8", "-m20", address(scheme) + "/v1/items/tea"))
         .contains("2000 succeeded, 0 failed, 0 errored", "2000 2xx");
   }
@@ -128,8 +116,7 @@ class InstalledClientsTest {
   @ParameterizedTest
   @ValueSource(strings = {"http", "https"})
   void page_in_a_browser_calls_by_grpc_web(String scheme, @TempDir Path profile) throws Exception {
-    assumeInstalled("chromium");
-    assumeTrue(Files.exists(PAGE), "the page is not built");
+    assertThat(PAGE).as("built by npm ci && npm run build in src/test/browser").exists();
     BlockingQueue<String> reports = new LinkedBlockingQueue<>();
     HttpServer pages =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -145,7 +132,7 @@ class InstalledClientsTest {
           answer(exchange, "text/plain", new byte[0]);
         });
     pages.start();
-    Process browser =
+    ChildProcess browser =
         browser(
             profile,
             "http://localhost:%d/?gateway=%s"
@@ -155,17 +142,15 @@ class InstalledClientsTest {
       assertThat(reports.take())
           .isEqualTo("items/tea, 3 left; watched 3; [unavailable] sold out, 100 %");
     } finally {
-      browser.descendants().forEach(ProcessHandle::destroyForcibly);
-      browser.destroyForcibly().waitFor();
+      browser.close();
       pages.stop(0);
     }
   }
 
-  private static Process browser(Path profile, String url) throws IOException {
+  private static ChildProcess browser(Path profile, String url) throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
-                "chromium",
                 "--headless",
                 "--disable-gpu",
                 "--disable-quic",
@@ -179,11 +164,7 @@ class InstalledClientsTest {
     if (System.getProperty("user.name").equals("root")) {
       command.add("--no-sandbox"); // It does not start for root otherwise.
     }
-    command.add(url);
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-        .start();
+    return Installed.command("chromium", command, url).start();
   }
 
   private static void answer(HttpExchange exchange, String type, byte[] body) throws IOException {

@@ -1,7 +1,5 @@
 package io.quorate.gateway;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.api.AnnotationsProto;
@@ -18,12 +16,13 @@ import io.quorate.gateway.shop.GetItemRequest;
 import io.quorate.gateway.shop.Item;
 import io.quorate.gateway.shop.ShopGrpc;
 import io.quorate.gateway.shop.ShopProto;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Instance;
 import io.quorate.registry.Registration;
 import io.quorate.registry.Registry;
 import io.quorate.registry.RegistryConfig;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -89,24 +88,12 @@ class LiveChangeTest {
 
   /** A {@link Store} as a process. It prints its port, and each item when first asked for it. */
   static final class StoreProcess implements AutoCloseable {
-    final Process process;
-
     final Set<String> asked = ConcurrentHashMap.newKeySet();
+    final ChildProcess process;
 
-    StoreProcess(int port) throws IOException {
-      process =
-          new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-XX:TieredStopAtLevel=1",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  StoreProcess.class.getName(),
-                  Integer.toString(port))
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      BufferedReader lines = process.inputReader(UTF_8);
-      asked.add(requireNonNull(lines.readLine(), "the store has not started"));
-      Thread.ofPlatform().daemon().start(() -> lines.lines().forEach(asked::add));
+    StoreProcess(int port) throws IOException, InterruptedException {
+      process = Command.java(StoreProcess.class, Command.SHORT_LIVED).with(port).start(asked::add);
+      process.awaitReady(() -> asked.contains("listening on " + port));
     }
 
     public static void main(String[] arguments) throws IOException {
@@ -125,8 +112,7 @@ class LiveChangeTest {
 
     /** By SIGKILL. */
     void kill() {
-      process.toHandle().destroyForcibly();
-      process.onExit().join();
+      process.close();
     }
 
     @Override

@@ -11,9 +11,8 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.harness.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -81,10 +80,7 @@ class OperationTest {
 
   @Test
   void status_pages_count_requests() throws Exception {
-    int status;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      status = free.getLocalPort();
-    }
+    int status = Ports.reserve();
     try (Gateway gateway = Shop.start(write("listen: 127.0.0.1:0\nstatus: 127.0.0.1:" + status))) {
       int port = gateway.address().getPort();
       get(port, "/v1/items/tea");

@@ -20,6 +20,8 @@ import io.quorate.gateway.shop.GetItemRequest;
 import io.quorate.gateway.shop.ShopGrpc;
 import io.quorate.gateway.shop.ShopProto;
 import io.quorate.gateway.tool.GatewayTool;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
 import io.quorate.testkit.tls.Certificates;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -367,25 +369,23 @@ class RouteTest {
     Path log = files.resolve("log");
     int status = Shop.late().port();
     Path file = write("status: 127.0.0.1:" + status, "descriptors: " + descriptors());
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",
-                "-cp",
-                System.getProperty("java.class.path"),
-                GatewayTool.class.getName(),
-                "--config",
-                file.toString())
-            .redirectError(log.toFile())
-            .start();
-    try (Socket client =
-        new Socket(
-            InetAddress.getLoopbackAddress(),
-            Integer.parseInt(process.inputReader(UTF_8).readLine().replaceAll(".*:", "")))) {
+    try (ChildProcess process =
+            Command.java(
+                    GatewayTool.class,
+                    Command.SHORT_LIVED,
+                    "-Dorg.slf4j.simpleLogger.defaultLogLevel=info")
+                .with("--config", file)
+                .logTo(log)
+                .start();
+        Socket client =
+            new Socket(
+                InetAddress.getLoopbackAddress(),
+                Integer.parseInt(
+                    process.awaitReady("gateway: listening on").replaceAll(".*:", "")))) {
       client.getOutputStream().write("GET /v1/items/held HTTP/1.0\r\n\r\n".getBytes(UTF_8));
       shop.service.isHeld.await();
 
-      process.toHandle().destroy();
+      process.terminate();
       while (shop.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + status + "/health")))
               .statusCode()
           != 503) {
@@ -394,13 +394,11 @@ class RouteTest {
       shop.service.release();
 
       assertThat(rest(client)).startsWith("HTTP/1.1 200");
-      process.waitFor();
+      process.awaitExit();
       assertThat(Files.readString(log))
           .containsPattern(
               "(?m)^[\\d-]+T[\\d:]+\\.\\d{3}Z INFO gateway.access .* path=/v1/items/held .*"
                   + " status=200");
-    } finally {
-      process.destroyForcibly();
     }
   }
 }

@@ -13,9 +13,9 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.stub.StreamObserver;
 import io.quorate.gateway.shop.LateGrpc;
 import io.quorate.gateway.shop.ShopProto;
+import io.quorate.harness.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -114,10 +114,8 @@ final class Shop implements AutoCloseable {
     }
   }
 
-  static Late late() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new Late(free.getLocalPort());
-    }
+  static Late late() {
+    return new Late(Ports.reserve());
   }
 
   int port() {

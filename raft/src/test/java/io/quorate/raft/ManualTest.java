@@ -1,20 +1,22 @@
 package io.quorate.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
+import io.quorate.harness.Installed;
+import io.quorate.harness.Ports;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,13 +47,8 @@ final class ManualTest {
     return script.toString();
   }
 
-  /** Ports below those that the kernel gives out by itself. */
   private static List<String> addresses() {
-    return IntStream.range(21_000 + (int) (ProcessHandle.current().pid() % 10_000), 32_000)
-        .filter(ManualTest::isFree)
-        .limit(NODES)
-        .mapToObj(port -> "127.0.0.1:" + port)
-        .toList();
+    return Ports.reserve(NODES).stream().map(port -> "127.0.0.1:" + port).toList();
   }
 
   /** The JVM archives classes from jars only. */
@@ -70,44 +67,24 @@ final class ManualTest {
     return String.join(":", jars);
   }
 
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket(port)) {
-      return socket.isBound();
-    } catch (IOException taken) {
-      return false;
-    }
-  }
-
   @Test
   @Timeout(1300)
   void every_procedure_works_and_loses_nothing_that_it_does_not_say() throws Exception {
-    assumeTrue(
-        new ProcessBuilder("bash", "-c", "[[ $(openssl version) = 'OpenSSL '[3-9]* ]]")
-                .start()
-                .waitFor()
-            == 0,
-        "OpenSSL 3 is not installed");
+    assertThat(Installed.command("openssl", "version").runSuccessfully())
+        .containsPattern("^OpenSSL [3-9]");
     Files.writeString(directory.resolve("manual"), script());
     Path output = directory.resolve("output");
-    ProcessBuilder builder =
-        new ProcessBuilder(
-                Stream.concat(Stream.of("bash", "manual"), addresses().stream()).toList())
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile());
-    builder
-        .environment()
-        .put("JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    builder.environment().put("CLASSPATH", classPathOfJars());
-    Process shell = builder.start();
-    try {
-      assertThat(shell.waitFor(20, TimeUnit.MINUTES) ? shell.exitValue() : -1)
+    try (ChildProcess shell =
+        Command.of("bash", "manual", addresses())
+            .in(directory)
+            .environment(
+                Map.of("JAVA", Command.javaProgram().toString(), "CLASSPATH", classPathOfJars()))
+            .redirectTo(output)
+            .start()) {
+      assertThat(shell.awaitExit(Duration.ofMinutes(20)) ? shell.awaitExit() : -1)
           .as("%s%s", Files.readString(output), logs())
           .isZero();
-    } finally {
-      shell.destroy();
     }
-
     System.out.println(Files.readString(output));
     assertThat(Files.readString(output))
         .contains(

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.wal.WalConfig;
+import io.quorate.harness.Ports;
 import io.quorate.raft.core.CoreConfig;
 import io.quorate.raft.core.Refusal;
 import io.quorate.raft.membership.Membership;
@@ -23,9 +24,6 @@ import io.quorate.raft.transport.local.LocalNetwork;
 import io.quorate.raft.txlog.RaftLogConfig;
 import io.quorate.raft.txlog.RaftTransactionLog;
 import io.quorate.raft.txlog.TransactionTable;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,7 +148,7 @@ final class QuickStartTest {
     Map<Long, PeerAddress> nodes = new HashMap<>();
     List<PeerAddress> addresses = new ArrayList<>();
     for (long id = 1; id <= 3; id++) {
-      addresses.add(new PeerAddress("127.0.0.1", freePort()));
+      addresses.add(new PeerAddress("127.0.0.1", Ports.reserve()));
       nodes.put(id, addresses.getLast());
     }
     List<RaftServer> servers = new ArrayList<>();
@@ -164,12 +162,6 @@ final class QuickStartTest {
       assertThat(add(node, 7)).isEqualTo("the total is 7");
     } finally {
       servers.forEach(RaftServer::close);
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 

@@ -1,5 +1,7 @@
 package io.quorate.resilience;
 
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,17 +16,10 @@ import redis.clients.jedis.RedisClient;
 final class LimitedProcess {
   private LimitedProcess() {}
 
-  static Process start(int port, Duration run) throws IOException {
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx64m",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            LimitedProcess.class.getName(),
-            "" + port,
-            "" + run.toNanos())
-        .redirectError(ProcessBuilder.Redirect.DISCARD)
+  static ChildProcess start(int port, Duration run, Path log) throws IOException {
+    return Command.java(LimitedProcess.class, Command.SHORT_LIVED, "-Xmx64m")
+        .with(port, run.toNanos())
+        .logTo(log)
         .start();
   }
 

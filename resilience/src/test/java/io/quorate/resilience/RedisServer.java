@@ -1,16 +1,12 @@
 package io.quorate.resilience;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Installed;
+import io.quorate.harness.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.RedisClient;
-import redis.clients.jedis.exceptions.JedisException;
 
 /** The installed {@code redis-server}, as a process that can be killed. */
 final class RedisServer implements AutoCloseable {
@@ -18,53 +14,24 @@ final class RedisServer implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 30_000;
 
   private final Path directory;
-  private int port;
-  private Process process;
+  private final int port = Ports.reserve();
+  private ChildProcess process;
 
-  /** Starts one; the test is skipped where none is installed. */
-  RedisServer(Path directory) throws IOException {
-    assumeTrue(
-        Arrays.stream(System.getenv("PATH").split(":"))
-            .anyMatch(each -> Files.isExecutable(Path.of(each, PROGRAM))),
-        "no " + PROGRAM + " on the PATH");
+  RedisServer(Path directory) throws IOException, InterruptedException {
     this.directory = directory;
-    do {
-      try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        port = free.getLocalPort();
-      }
-      process = start();
-    } while (!process.isAlive()); // Another process has taken the port.
+    process = start();
   }
 
-  private Process start() throws IOException {
-    Process started =
-        new ProcessBuilder(
-                PROGRAM,
-                "--port",
-                "" + port,
-                "--bind",
-                "127.0.0.1",
-                "--save",
-                "",
-                "--dir",
-                "" + directory)
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("redis.log").toFile())
+  private ChildProcess start() throws IOException, InterruptedException {
+    ChildProcess started =
+        Installed.command(
+                PROGRAM, "--port", port, "--bind", "127.0.0.1", "--save", "", "--dir", directory)
+            .redirectTo(directory.resolve("redis.log"))
             .start();
     try (RedisClient client = client()) {
-      while (started.isAlive() && !answers(client)) {
-        Thread.onSpinWait();
-      }
+      started.awaitReady(() -> client.ping().equals("PONG"));
     }
     return started;
-  }
-
-  private static boolean answers(RedisClient client) {
-    try {
-      return client.ping().equals("PONG");
-    } catch (JedisException notYet) {
-      return false;
-    }
   }
 
   int port() {
@@ -86,16 +53,16 @@ final class RedisServer implements AutoCloseable {
         .build();
   }
 
-  void kill() throws InterruptedException {
-    process.destroyForcibly().waitFor();
+  void kill() {
+    process.close();
   }
 
-  void restart() throws IOException {
+  void restart() throws IOException, InterruptedException {
     process = start();
   }
 
   @Override
   public void close() {
-    process.destroyForcibly();
+    process.close();
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.resilience;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.harness.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,7 @@ class SharedRateLimiterTest {
   private RedisServer redis;
 
   @BeforeEach
-  void start() throws IOException {
+  void start() throws Exception {
     redis = new RedisServer(directory);
   }
 
@@ -62,32 +63,32 @@ class SharedRateLimiterTest {
 
   /** Also while Redis is killed, and after it has come back without its data. */
   @Test
-  void four_processes_together_get_what_is_allowed() throws Exception {
-    List<Process> processes = new ArrayList<>();
+  void four_processes_together_get_what_is_allowed(@TempDir Path logs) throws Exception {
+    List<ChildProcess> processes = new ArrayList<>();
     for (int i = 0; i < PROCESSES; i++) {
-      processes.add(LimitedProcess.start(redis.port(), RUN));
+      processes.add(LimitedProcess.start(redis.port(), RUN, logs.resolve(i + ".log")));
     }
     List<Long> times = new ArrayList<>();
     List<Integer> shares = new ArrayList<>();
     try {
-      for (Process each : processes) {
-        assertThat(each.inputReader().readLine()).isEqualTo("ready");
+      for (ChildProcess each : processes) {
+        assertThat(each.readLine()).hasValue("ready");
       }
-      for (Process each : processes) {
-        each.outputWriter().append("go\n").flush();
+      for (ChildProcess each : processes) {
+        each.send("go");
       }
-      for (Process each : processes) {
-        assertThat(each.inputReader().readLine()).isEqualTo("limited");
+      for (ChildProcess each : processes) {
+        assertThat(each.readLine()).hasValue("limited");
       }
       redis.kill();
       redis.restart();
-      for (Process each : processes) {
-        List<Long> own = each.inputReader().lines().map(Long::valueOf).toList();
+      for (ChildProcess each : processes) {
+        List<Long> own = each.remainingLines().stream().map(Long::valueOf).toList();
         times.addAll(own);
         shares.add(own.size());
       }
     } finally {
-      processes.forEach(Process::destroyForcibly);
+      processes.forEach(ChildProcess::close);
     }
     // None gets nearly all, and none next to nothing.
     assertThat(Collections.min(shares)).as("%s", shares).isGreaterThan(Collections.max(shares) / 3);

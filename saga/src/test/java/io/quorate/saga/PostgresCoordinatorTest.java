@@ -14,7 +14,7 @@ import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
 import io.quorate.core.tx.runtime.ReusedIdException;
 import io.quorate.core.tx.runtime.RuntimeConfig;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import io.quorate.harness.Postgres;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -25,8 +25,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,8 +40,6 @@ class PostgresCoordinatorTest {
           .withPollInterval(Duration.ofMillis(10))
           .withCloseWait(Duration.ZERO)
           .withCallGrace(Duration.ofSeconds(30));
-
-  private static EmbeddedPostgres server;
 
   private final AtomicLong passedNanos = new AtomicLong();
   private final CountDownLatch inside = new CountDownLatch(1);
@@ -64,22 +60,8 @@ class PostgresCoordinatorTest {
                   }))
           .build();
 
-  @BeforeAll
-  static void start() throws Exception {
-    server =
-        EmbeddedPostgres.builder()
-            .setPGStartupWait(Duration.ofSeconds(60))
-            .setServerConfig("fsync", "on")
-            .start();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    server.close();
-  }
-
   private static DataSource database() {
-    return server.getPostgresDatabase();
+    return Postgres.shared().dataSource();
   }
 
   private JdbcTransactionLog log() {

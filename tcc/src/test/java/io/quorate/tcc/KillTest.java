@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.file.FileTransactionLog;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -32,8 +31,8 @@ class KillTest {
   @Test
   @Timeout(3600)
   void killed_again_and_again_no_money_is_lost_and_none_stays_frozen() throws Exception {
-    String urlA = PostgresBanks.newDatabase("bank-a");
-    String urlB = PostgresBanks.newDatabase("bank-b");
+    String urlA = PostgresBanks.newDatabase();
+    String urlB = PostgresBanks.newDatabase();
     Bank a = PostgresBanks.at("bank-a", urlA, "read committed").create();
     Bank b = PostgresBanks.at("bank-b", urlB, "read committed").create();
     for (int i = 0; i < TransferProcess.ACCOUNTS; i++) {
@@ -77,40 +76,24 @@ class KillTest {
   /** Starts a coordinator, and kills it once it has told of so many transfers. */
   private void live(int life, int transfers, String directory, String urlA, String urlB)
       throws Exception {
-    Process process =
-        new ProcessBuilder(
-                ProcessHandle.current().info().command().orElseThrow(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx256m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                TransferProcess.class.getName(),
-                directory,
-                urlA,
-                urlB,
-                Integer.toString(life))
-            .redirectErrorStream(true)
-            .start();
     StringBuilder strange = new StringBuilder();
     int heard = 0;
-    try (var output =
-        new BufferedReader(
-            new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-      for (String line = output.readLine(); line != null; line = output.readLine()) {
+    try (ChildProcess process =
+        Command.java(TransferProcess.class, Command.SHORT_LIVED, "-Xmx256m")
+            .with(directory, urlA, urlB, life)
+            .start()) {
+      for (var next = process.readLine(); next.isPresent(); next = process.readLine()) {
+        String line = next.orElseThrow();
         if (line.matches("(DONE|UNDONE) \\S+\\.")) {
           String[] words = line.substring(0, line.length() - 1).split(" ");
           told.put(words[1], words[0]);
           if (++heard == transfers) {
-            process.toHandle().destroyForcibly(); // Leaves what it has said readable.
+            process.kill();
           }
         } else if (heard < transfers) {
           strange.append(line).append('\n');
         }
       }
-    } finally {
-      process.toHandle().destroyForcibly();
-      process.waitFor();
     }
     assertThat(heard).as("life %d: %s", life, strange).isGreaterThanOrEqualTo(transfers);
   }

@@ -6,6 +6,6 @@ import java.sql.SQLException;
 final class PostgresBankTest extends BankScenarios {
   @Override
   Bank open(String name, String isolation) throws SQLException {
-    return PostgresBanks.at(name, PostgresBanks.newDatabase(name), isolation).create();
+    return PostgresBanks.at(name, PostgresBanks.newDatabase(), isolation).create();
   }
 }

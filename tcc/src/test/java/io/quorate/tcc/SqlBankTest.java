@@ -6,6 +6,6 @@ import java.sql.SQLException;
 final class SqlBankTest extends BankScenarios {
   @Override
   Bank open(String name, String isolation) throws SQLException {
-    return PostgresBanks.at(name, PostgresBanks.newDatabase(name), isolation).create().allInSql();
+    return PostgresBanks.at(name, PostgresBanks.newDatabase(), isolation).create().allInSql();
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -37,7 +38,7 @@ final class Banks implements AutoCloseable {
   private final Participant[] participants;
 
   Banks(Path directory, TwoPhaseConfig config, Participant... more) throws Exception {
-    this(directory, config, Postgres.newDatabase(), Postgres.newDatabase(), more);
+    this(directory, config, Postgres.shared().newDatabase(), Postgres.shared().newDatabase(), more);
   }
 
   Banks(

@@ -2,6 +2,7 @@ package io.quorate.twopc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,9 +18,9 @@ class ClosingTest {
   /** Else an application that closes its databases next would pull them away from it. */
   @Test
   void a_coordinator_that_closes_waits_for_its_sweep(@TempDir Path directory) throws Exception {
-    Tapped a = new Tapped(Postgres.newDatabase());
+    Tapped a = new Tapped(Postgres.shared().newDatabase());
     TwoPhaseConfig patient = Banks.CONFIG.withCallTimeout(Duration.ofMinutes(1));
-    Banks banks = new Banks(directory, patient, a.dataSource(), Postgres.newDatabase());
+    Banks banks = new Banks(directory, patient, a.dataSource(), Postgres.shared().newDatabase());
     CountDownLatch looking = new CountDownLatch(1);
     CountDownLatch seen = new CountDownLatch(1);
     List<String> ends = new CopyOnWriteArrayList<>();

@@ -8,6 +8,8 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.harness.Command;
+import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -33,13 +35,14 @@ class CommitAnswersTest {
   @RegisterExtension final Opened opened = new Opened();
   @TempDir Path directory;
 
-  private final Tapped a = new Tapped(Postgres.newDatabase());
+  private final Tapped a = new Tapped(Postgres.shared().newDatabase());
 
   CommitAnswersTest() throws SQLException {}
 
   private Banks banks(TwoPhaseConfig config) throws Exception {
     return opened.add(
-        new Banks(directory.resolve("log"), config, a.dataSource(), Postgres.newDatabase()));
+        new Banks(
+            directory.resolve("log"), config, a.dataSource(), Postgres.shared().newDatabase()));
   }
 
   private static Outcome<TxId> withdraw(Banks banks) throws SQLException {
@@ -95,12 +98,11 @@ class CommitAnswersTest {
   @Test
   void after_a_change_to_a_copy_of_the_server_no_number_is_believed() throws Exception {
     Path data = directory.resolve("first");
-    MortalPostgres.start(data, 0).close();
+    Postgres.start(data).close();
     Path copy = directory.resolve("copy");
-    assertThat(new ProcessBuilder("cp", "-a", data.toString(), copy.toString()).start().waitFor())
-        .isZero();
-    DataSource first = Postgres.database(opened.add(MortalPostgres.start(data, 0)), "postgres");
-    DataSource second = Postgres.database(opened.add(MortalPostgres.start(copy, 0)), "postgres");
+    Command.of("cp", "-a", data, copy).runSuccessfully();
+    DataSource first = opened.add(Postgres.start(data)).dataSource();
+    DataSource second = opened.add(Postgres.start(copy)).dataSource();
     Sql.execute(
         second,
         "do 'begin for i in 1..50 loop perform pg_current_xact_id(); commit; end loop; end'");
@@ -122,7 +124,7 @@ class CommitAnswersTest {
 
   @Test
   void a_server_that_only_reads_decides_nothing() throws Exception {
-    PGSimpleDataSource replica = Postgres.newDatabase();
+    PGSimpleDataSource replica = Postgres.shared().newDatabase();
     replica.setOptions("-c default_transaction_read_only=on");
     byte[] notReplayedYet = new XactId("999999999", "", "").encode();
     PostgresStore store = new PostgresStore(replica);
@@ -140,7 +142,7 @@ class CommitAnswersTest {
   })
   void a_lock_is_released_after_what_it_guards_has_committed(String lock, boolean parallel)
       throws Exception {
-    Tapped b = new Tapped(Postgres.newDatabase());
+    Tapped b = new Tapped(Postgres.shared().newDatabase());
     Banks banks =
         opened.add(
             new Banks(

@@ -3,10 +3,12 @@ package io.quorate.twopc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.log.file.FileTransactionLog;
-import java.io.BufferedReader;
-import java.io.IOException;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
+import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,8 +34,8 @@ class CoordinatorKillTest {
   @Test
   void money_is_neither_made_nor_lost_when_coordinators_are_killed(@TempDir Path directory)
       throws Exception {
-    PGSimpleDataSource a = Postgres.newDatabase();
-    PGSimpleDataSource b = Postgres.newDatabase();
+    PGSimpleDataSource a = Postgres.shared().newDatabase();
+    PGSimpleDataSource b = Postgres.shared().newDatabase();
     Transfers.prepare(a);
     Transfers.prepare(b);
     for (int life = 0; life < KILLS; life++) {
@@ -57,40 +59,18 @@ class CoordinatorKillTest {
   }
 
   private void runAndKill(List<String> arguments, int transfers) throws Exception {
-    var command =
-        new java.util.ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                TransferProcess.class.getName()));
-    command.addAll(arguments);
-    Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    try (BufferedReader out = process.inputReader()) {
+    try (ChildProcess process =
+        Command.java(TransferProcess.class, Command.SHORT_LIVED, "-Xmx256m")
+            .with(arguments)
+            .start()) {
       for (int heard = 0; heard < transfers; ) {
-        String line = out.readLine();
-        assertThat(line).as("the process lives until it is killed").isNotNull();
-        heard += hear(line) ? 1 : 0;
+        Optional<String> line = process.readLine();
+        assertThat(line).as("the process lives until it is killed").isPresent();
+        heard += hear(line.orElseThrow()) ? 1 : 0;
       }
-      // By its handle: destroying the process itself would close what it has said.
-      assertThat(process.toHandle().destroyForcibly()).isTrue();
-      drain(out);
-    }
-    assertThat(process.waitFor()).isNotZero();
-  }
-
-  /** What it said before it died counts, a line that was cut does not. */
-  private void drain(BufferedReader out) throws IOException {
-    String last = null;
-    for (String line = out.readLine(); line != null; line = out.readLine()) {
-      if (last != null) {
-        boolean unused = hear(last);
-      }
-      last = line;
+      process.kill();
+      process.remainingLines().forEach(this::hear);
+      assertThat(process.awaitExit()).isNotZero();
     }
   }
 
@@ -100,6 +80,7 @@ class CoordinatorKillTest {
       case "done" -> done.add(words[1]);
       case "undone" -> undone.add(words[1]);
       default -> {
+        System.out.println(line);
         return false;
       }
     }

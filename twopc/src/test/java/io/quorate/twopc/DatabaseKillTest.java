@@ -3,6 +3,7 @@ package io.quorate.twopc;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -36,10 +37,10 @@ class DatabaseKillTest {
   void money_is_neither_made_nor_lost_when_a_database_is_killed(@TempDir Path directory)
       throws Exception {
     AtomicLong nanos = new AtomicLong();
-    DataSource a = Postgres.pool(Postgres.newDatabase().getURL());
-    try (MortalPostgres server = new MortalPostgres(directory.resolve("data"));
+    DataSource a = Pools.of(Postgres.shared().newDatabase().getURL());
+    try (Postgres server = Postgres.start(directory.resolve("data"));
         var log = FileTransactionLog.open(directory.resolve("log"))) {
-      DataSource b = server.database();
+      DataSource b = server.dataSource();
       Transfers.prepare(a);
       Transfers.prepare(b);
       Participant atA = Participant.postgres("a", a);
@@ -54,7 +55,7 @@ class DatabaseKillTest {
         try {
           for (int kill = 1; kill <= KILLS; kill++) {
             moved.acquire(3 + kill * 7 % 23);
-            server.dieAndComeBack();
+            server.crashAndRestart();
           }
           moved.acquire(5);
         } finally {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.harness.Postgres;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ class InDoubtToolTest {
 
   @Test
   void it_lists_what_is_in_doubt_and_ends_it(@TempDir Path log) throws Exception {
-    PGSimpleDataSource bank = Postgres.newDatabase();
+    PGSimpleDataSource bank = Postgres.shared().newDatabase();
     String url = bank.getURL();
     String at = "a=" + url + (url.contains("?") ? "&" : "?") + "user=postgres";
     Sql.execute(bank, "create table entry (id int primary key)");

@@ -1,67 +1,36 @@
 package io.quorate.twopc;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import java.io.IOException;
-import java.net.ServerSocket;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
+import io.quorate.harness.Installed;
+import io.quorate.harness.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/**
- * A server program of this machine, on a free port of loopback. Skips the test if there is none.
- */
+/** A database server that is installed on this machine, on loopback. */
 final class InstalledServer implements AutoCloseable {
   final String url;
-  private final Process process;
+  private final ChildProcess process;
 
-  private InstalledServer(String url, Path directory, List<String> command) throws Exception {
+  private InstalledServer(String url, Path directory, Command command) throws Exception {
     this.url = url;
-    Path log = directory.resolve("output");
-    process =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    for (int attempt = 1; ; attempt++) {
-      try {
-        DriverManager.getConnection(url).close();
-        return;
-      } catch (SQLException notYet) {
-        if (attempt == 300 || process.waitFor(100, TimeUnit.MILLISECONDS)) {
-          close();
-          throw new IOException(Files.readString(log), notYet);
-        }
-      }
-    }
-  }
-
-  private static String program(String name) {
-    Optional<Path> found =
-        Stream.of((System.getenv("PATH") + ":/usr/sbin").split(":"))
-            .map(folder -> Path.of(folder, name))
-            .filter(Files::isExecutable)
-            .findFirst();
-    assumeTrue(found.isPresent(), name + " is not installed");
-    return found.orElseThrow().toString();
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    }
+    process = command.redirectTo(directory.resolve("output")).start();
+    process.awaitReady(
+        () -> {
+          DriverManager.getConnection(url).close();
+          return true;
+        });
   }
 
   static InstalledServer mariaDb(Path directory) throws Exception {
-    int port = freePort();
+    int port = Ports.reserve();
     return new InstalledServer(
         "jdbc:mariadb://127.0.0.1:" + port + "/bank?user=root&sslMode=disable",
         directory,
-        List.of(
-            program("mariadbd"),
+        Installed.command(
+            "mariadbd",
             "--no-defaults",
             "--skip-grant-tables",
             "--bind-address=127.0.0.1",
@@ -73,7 +42,7 @@ final class InstalledServer implements AutoCloseable {
 
   /** Transaction pooling with a single session, which all clients therefore share. */
   static InstalledServer pgBouncer(Path directory, PGSimpleDataSource database) throws Exception {
-    int port = freePort();
+    int port = Ports.reserve();
     Path file =
         Files.writeString(
             directory.resolve("pgbouncer.ini"),
@@ -98,11 +67,11 @@ final class InstalledServer implements AutoCloseable {
     return new InstalledServer(
         "jdbc:postgresql://127.0.0.1:" + port + "/bank?user=postgres&prepareThreshold=0",
         directory,
-        List.of(program("pgbouncer"), file.toString()));
+        Installed.command("pgbouncer", file));
   }
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    process.close();
   }
 }

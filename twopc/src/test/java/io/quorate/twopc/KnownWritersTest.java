@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.tx.Outcome;
+import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -29,8 +30,8 @@ class KnownWritersTest {
 
   @BeforeEach
   void open(@TempDir Path directory) throws Exception {
-    a = new Tapped(Postgres.newDatabase());
-    banks = new Banks(directory, Banks.CONFIG, a.dataSource(), Postgres.newDatabase());
+    a = new Tapped(Postgres.shared().newDatabase());
+    banks = new Banks(directory, Banks.CONFIG, a.dataSource(), Postgres.shared().newDatabase());
   }
 
   @AfterEach

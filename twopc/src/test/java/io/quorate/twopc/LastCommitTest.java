@@ -15,6 +15,7 @@ import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.harness.Postgres;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -50,8 +51,8 @@ class LastCommitTest {
 
   @BeforeEach
   void open() throws Exception {
-    ledger = Postgres.newDatabase();
-    other = Postgres.newDatabase();
+    ledger = Postgres.shared().newDatabase();
+    other = Postgres.shared().newDatabase();
     atLedger = Participant.postgresWithLog("ledger", ledger);
     atOther = Participant.postgres("other", other);
     Sql.execute(ledger, "create table entry (id int primary key)");

@@ -8,6 +8,7 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -41,7 +42,7 @@ abstract class MariaDbBranches {
   @BeforeEach
   void open() throws Exception {
     maria = new MariaDbDataSource(url());
-    postgres = Postgres.newDatabase();
+    postgres = Postgres.shared().newDatabase();
     atMaria = Participant.xa("maria", maria);
     atPostgres = Participant.postgres("postgres", postgres);
     Sql.execute(

@@ -16,6 +16,7 @@ import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -78,14 +79,14 @@ class SharedSessionTest {
   @CsvSource({"HIKARI,false", "AGROAL,false", "HIKARI,true", "AGROAL,true"})
   void nothing_of_a_transaction_stays_in_its_session(Pool kind, boolean hasPooler)
       throws Exception {
-    DataSource pool = opened.add(kind.of(url(Postgres.newDatabase(), hasPooler), 1));
+    DataSource pool = opened.add(kind.of(url(Postgres.shared().newDatabase(), hasPooler), 1));
     Banks banks =
         opened.add(
             new Banks(
                 directory.resolve("log"),
                 Banks.CONFIG,
                 pool,
-                opened.add(kind.of(Postgres.newDatabase().getURL(), 1))));
+                opened.add(kind.of(Postgres.shared().newDatabase().getURL(), 1))));
     Sql.execute(pool, "grant all on account to pg_monitor");
     List<String> before = Sql.texts(pool, SESSION);
     for (String how :
@@ -151,7 +152,7 @@ class SharedSessionTest {
   }
 
   private static PGSimpleDataSource database(String isolation) throws SQLException {
-    PGSimpleDataSource database = Postgres.newDatabase();
+    PGSimpleDataSource database = Postgres.shared().newDatabase();
     Sql.execute(
         database,
         "alter database %s set default_transaction_isolation = '%s'"
@@ -210,8 +211,8 @@ class SharedSessionTest {
             new Banks(
                 directory,
                 Banks.CONFIG,
-                opened.add(kind.of(Postgres.newDatabase().getURL(), 2)),
-                opened.add(kind.of(Postgres.newDatabase().getURL(), 2))));
+                opened.add(kind.of(Postgres.shared().newDatabase().getURL(), 2)),
+                opened.add(kind.of(Postgres.shared().newDatabase().getURL(), 2))));
     banks.coordinator.close();
     banks.coordinator = opened.add(banks.open(log(banks.a)));
     try (ExecutorService callers = Executors.newFixedThreadPool(6)) {
@@ -228,7 +229,7 @@ class SharedSessionTest {
   @EnumSource(Pool.class)
   void a_caller_that_holds_the_last_connection_is_refused_with_the_reason(Pool kind)
       throws Exception {
-    DataSource pool = opened.add(kind.of(Postgres.newDatabase().getURL(), 1));
+    DataSource pool = opened.add(kind.of(Postgres.shared().newDatabase().getURL(), 1));
     var log =
         opened.add(
             JdbcTransactionLog.open(
@@ -255,9 +256,10 @@ class SharedSessionTest {
   @ParameterizedTest
   @EnumSource(Pool.class)
   void connections_that_cannot_write_leave_the_pool(Pool kind) throws Exception {
-    PGSimpleDataSource database = Postgres.newDatabase();
+    PGSimpleDataSource database = Postgres.shared().newDatabase();
     DataSource pool = opened.add(kind.of(database.getURL(), 2));
-    Banks banks = opened.add(new Banks(directory, Banks.CONFIG, pool, Postgres.newDatabase()));
+    Banks banks =
+        opened.add(new Banks(directory, Banks.CONFIG, pool, Postgres.shared().newDatabase()));
     demote(pool);
     int failures = 0;
     while (catchThrowable(() -> banks.transfer(1)) != null) {
@@ -282,7 +284,7 @@ class SharedSessionTest {
 
   @Test
   void the_log_is_not_read_from_a_server_that_may_lag() throws Exception {
-    PGSimpleDataSource database = Postgres.newDatabase();
+    PGSimpleDataSource database = Postgres.shared().newDatabase();
     var log =
         opened.add(
             JdbcTransactionLog.open(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
+import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -31,9 +32,10 @@ class TransactionGuardTest {
   @TempDir Path directory;
 
   private Banks banks(Participant... more) throws Exception {
-    PGSimpleDataSource saving = Postgres.newDatabase();
+    PGSimpleDataSource saving = Postgres.shared().newDatabase();
     saving.setAutosave(AutoSave.ALWAYS);
-    return opened.add(new Banks(directory, Banks.CONFIG, saving, Postgres.newDatabase(), more));
+    return opened.add(
+        new Banks(directory, Banks.CONFIG, saving, Postgres.shared().newDatabase(), more));
   }
 
   private interface Use {

@@ -3,6 +3,7 @@ package io.quorate.twopc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -14,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 class TransferExampleTest {
   @Test
   void the_chapters_examples_move_money(@TempDir Path directory) throws Exception {
-    DataSource savings = Postgres.newDatabase();
-    DataSource checking = Postgres.newDatabase();
+    DataSource savings = Postgres.shared().newDatabase();
+    DataSource checking = Postgres.shared().newDatabase();
     for (DataSource each : new DataSource[] {savings, checking}) {
       Sql.execute(each, "create table account (cents int)", "insert into account values (100)");
     }

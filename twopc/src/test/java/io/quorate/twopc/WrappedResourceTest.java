@@ -8,6 +8,7 @@ import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplie
 import io.agroal.api.security.NamePrincipal;
 import io.agroal.narayana.NarayanaTransactionIntegration;
 import io.quorate.core.tx.Outcome;
+import io.quorate.harness.Postgres;
 import io.quorate.twopc.jta.JtaTransactions;
 import jakarta.transaction.RollbackException;
 import java.lang.reflect.InvocationTargetException;
@@ -41,8 +42,8 @@ class WrappedResourceTest {
 
   @BeforeEach
   void open() throws Exception {
-    PGSimpleDataSource second = Postgres.newDatabase();
-    banks = opened.add(new Banks(directory, Banks.CONFIG, Postgres.newDatabase(), second));
+    PGSimpleDataSource second = Postgres.shared().newDatabase();
+    banks = opened.add(new Banks(directory, Banks.CONFIG, Postgres.shared().newDatabase(), second));
     url = second.getURL();
   }
 

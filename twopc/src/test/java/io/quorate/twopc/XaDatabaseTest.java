@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -34,7 +35,7 @@ class XaDatabaseTest {
   void open() throws Exception {
     h2 = new JdbcDataSource();
     h2.setURL("jdbc:h2:" + directory.resolve("h2") + ";DB_CLOSE_DELAY=-1");
-    postgres = Postgres.newDatabase();
+    postgres = Postgres.shared().newDatabase();
     atH2 = Participant.xa("h2", h2);
     atPostgres = Participant.postgres("postgres", postgres);
     Sql.execute(h2, "create table entry (id int primary key)");

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import io.quorate.harness.Postgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,15 +53,15 @@ class XactIdTest {
   @Test
   void what_a_stranger_did_under_the_same_number_is_not_taken_for_ours(@TempDir Path directory)
       throws Exception {
-    try (MortalPostgres server = new MortalPostgres(directory)) {
-      DataSource database = server.database();
+    try (Postgres server = Postgres.start(directory)) {
+      DataSource database = server.dataSource();
       PostgresStore store = new PostgresStore(database);
       XactId ours;
       do {
         // The server now and then notes by itself how far the numbers are: then once more.
         try (Connection connection = database.getConnection()) {
           ours = number(connection);
-          server.dieAndComeBack();
+          server.crashAndRestart();
         }
         assertThat(store.readBack(ours.encode())).isInstanceOf(Verdict.No.class);
         assertThat(store.finish(BRANCH, false, ours.encode(), 1)).isInstanceOf(Verdict.Ok.class);
@@ -77,15 +78,15 @@ class XactIdTest {
   void a_clean_restart_forgets_nothing(@TempDir Path directory) throws Exception {
     XactId ours;
     int port;
-    try (EmbeddedPostgres server = MortalPostgres.start(directory, 0);
-        Connection connection = Postgres.database(server, "postgres").getConnection()) {
+    try (Postgres server = Postgres.start(directory);
+        Connection connection = server.dataSource().getConnection()) {
       ours = number(connection);
-      port = server.getPort();
+      port = server.port();
       Sql.execute(connection, "create table entry (id int)");
       connection.commit();
     }
-    try (EmbeddedPostgres server = MortalPostgres.start(directory, port)) {
-      PostgresStore store = new PostgresStore(Postgres.database(server, "postgres"));
+    try (Postgres server = Postgres.start(directory, port, Map.of())) {
+      PostgresStore store = new PostgresStore(server.dataSource());
       assertThat(store.readBack(ours.encode())).isInstanceOf(Verdict.Ok.class);
     }
   }
@@ -95,15 +96,15 @@ class XactIdTest {
       @TempDir Path directory) throws Exception {
     XactId ours;
     int port;
-    try (EmbeddedPostgres server = MortalPostgres.start(directory, 0);
-        Connection connection = Postgres.database(server, "postgres").getConnection()) {
-      port = server.getPort();
+    try (Postgres server = Postgres.start(directory);
+        Connection connection = server.dataSource().getConnection()) {
+      port = server.port();
       ours = number(connection).onDisk();
       connection.commit();
     }
     Files.createFile(directory.resolve("standby.signal"));
-    try (EmbeddedPostgres server = MortalPostgres.start(directory, port)) {
-      DataSource database = Postgres.database(server, "postgres");
+    try (Postgres server = Postgres.start(directory, port, Map.of())) {
+      DataSource database = server.dataSource();
       PostgresStore store = new PostgresStore(database);
       assertThat(store.finish(BRANCH, true, ours.encode(), 2)).isInstanceOf(Verdict.Unknown.class);
       Sql.execute(database, "select pg_promote()");

@@ -1,9 +1,9 @@
 package io.quorate.benchmarks.discovery;
 
 import io.quorate.benchmarks.run.ClassPaths;
-import io.quorate.benchmarks.run.LiveProcesses;
 import io.quorate.benchmarks.run.SubjectSpec;
 import io.quorate.benchmarks.subjects.QuorateRegistry;
+import io.quorate.harness.ProcessGroup;
 import java.util.List;
 import java.util.Map;
 
@@ -28,7 +28,7 @@ public final class Contenders {
   }
 
   /** All with their servers, ours first. */
-  public static List<Contender> all(ClassPaths classPaths, LiveProcesses processes) {
+  public static List<Contender> all(ClassPaths classPaths, ProcessGroup processes) {
     DiscoveryServer.Starter etcd =
         (directory, log) -> InstalledEtcd.start(processes, directory, log);
     return List.of(

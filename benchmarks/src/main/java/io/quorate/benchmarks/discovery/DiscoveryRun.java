@@ -1,8 +1,8 @@
 package io.quorate.benchmarks.discovery;
 
 import io.quorate.benchmarks.run.ClassPaths;
-import io.quorate.benchmarks.run.LiveProcesses;
-import io.quorate.benchmarks.run.WorkDirectory;
+import io.quorate.harness.ProcessGroup;
+import io.quorate.harness.WorkDirectory;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ import java.util.function.ToLongFunction;
  */
 public final class DiscoveryRun {
   private final ClassPaths classPaths;
-  private final LiveProcesses processes;
+  private final ProcessGroup processes;
   private final Path work;
   private final PrintStream progress;
 
@@ -32,7 +32,7 @@ public final class DiscoveryRun {
    * @param progress gets a line for each library and round
    */
   public DiscoveryRun(
-      ClassPaths classPaths, LiveProcesses processes, Path work, PrintStream progress) {
+      ClassPaths classPaths, ProcessGroup processes, Path work, PrintStream progress) {
     this.classPaths = classPaths;
     this.processes = processes;
     this.work = work;

@@ -3,15 +3,15 @@ package io.quorate.benchmarks.discovery;
 import io.quorate.benchmarks.kit.DiscoveryMain;
 import io.quorate.benchmarks.kit.DiscoveryMain.Order;
 import io.quorate.benchmarks.run.ClassPaths;
-import io.quorate.benchmarks.run.LiveProcesses;
-import io.quorate.benchmarks.run.OrderedProcess;
 import io.quorate.benchmarks.run.SubjectSpec;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
+import io.quorate.harness.ProcessGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** The processes of one library: one with all instances, the others with consumers. */
 final class DiscoveryTrial implements AutoCloseable {
@@ -24,8 +24,8 @@ final class DiscoveryTrial implements AutoCloseable {
 
   private final String name;
   private final Path log;
-  private final List<OrderedProcess> consumers = new ArrayList<>();
-  private final OrderedProcess instances;
+  private final List<ChildProcess> consumers = new ArrayList<>();
+  private final ChildProcess instances;
 
   /**
    * How long all consumers needed for a change, from the call that made it.
@@ -43,7 +43,7 @@ final class DiscoveryTrial implements AutoCloseable {
    */
   DiscoveryTrial(
       ClassPaths classPaths,
-      LiveProcesses processes,
+      ProcessGroup processes,
       SubjectSpec subject,
       String server,
       int withConsumers,
@@ -52,32 +52,34 @@ final class DiscoveryTrial implements AutoCloseable {
       throws IOException {
     name = subject.name();
     this.log = log;
-    List<String> command = new ArrayList<>(JVM_FLAGS);
-    command.addAll(List.of("-cp", classPaths.of(subject.home()), DiscoveryMain.class.getName()));
-    command.addAll(List.of(subject.className(), server));
-    instances = OrderedProcess.start(processes, command, directory, log);
+    Command command =
+        Command.java(classPaths.of(subject.home()), DiscoveryMain.class.getName(), JVM_FLAGS)
+            .with(subject.className(), server)
+            .in(directory)
+            .logTo(log);
+    instances = processes.start(command);
     for (int i = 0; i < withConsumers; i++) {
-      consumers.add(OrderedProcess.start(processes, command, directory, log));
+      consumers.add(processes.start(command));
     }
   }
 
   /** Registers the instances that stay, and starts consumers until each knows all of them. */
   void begin(int staying, int consumersEach) throws IOException, InterruptedException {
     checkClock(instances);
-    for (OrderedProcess each : consumers) {
+    for (ChildProcess each : consumers) {
       checkClock(each);
     }
     carryOut(instances, Order.INSTANCES, staying);
-    for (OrderedProcess each : consumers) {
+    for (ChildProcess each : consumers) {
       carryOut(each, Order.CONSUMERS, consumersEach);
     }
-    for (OrderedProcess each : consumers) {
+    for (ChildProcess each : consumers) {
       carryOut(each, Order.KNOWN, staying);
     }
   }
 
   /** Times of different processes are subtracted, so their clocks have to be one. */
-  private void checkClock(OrderedProcess process) throws IOException, InterruptedException {
+  private void checkClock(ChildProcess process) throws IOException, InterruptedException {
     // The first answer comes when the process has started, which would prove little.
     carryOut(process, Order.CLOCK, 0);
     long before = System.nanoTime();
@@ -99,14 +101,14 @@ final class DiscoveryTrial implements AutoCloseable {
   private long change(Order order, String noticed) throws IOException, InterruptedException {
     long began = carryOut(instances, order, 0);
     long longest = 0;
-    for (OrderedProcess each : consumers) {
+    for (ChildProcess each : consumers) {
       longest = Math.max(longest, noticedAfter(began, each, noticed));
     }
     return longest;
   }
 
   /** A notice from before belongs to an instance that had come and gone more than once. */
-  private long noticedAfter(long began, OrderedProcess consumers, String noticed)
+  private long noticedAfter(long began, ChildProcess consumers, String noticed)
       throws IOException, InterruptedException {
     long nanos;
     do {
@@ -116,16 +118,16 @@ final class DiscoveryTrial implements AutoCloseable {
   }
 
   /** Returns when the process began with it. */
-  private long carryOut(OrderedProcess process, Order order, int number)
+  private long carryOut(ChildProcess process, Order order, int number)
       throws IOException, InterruptedException {
-    process.order(order + " " + number);
+    process.send(order + " " + number);
     return answer(process, order.name(), ORDER_MAX);
   }
 
-  private long answer(OrderedProcess process, String beginning, Duration limit)
+  private long answer(ChildProcess process, String beginning, Duration limit)
       throws IOException, InterruptedException {
     return process
-        .answer(beginning + " ", limit)
+        .readLine(beginning + " ", limit)
         .map(Long::parseLong)
         .orElseThrow(
             () ->
@@ -136,19 +138,19 @@ final class DiscoveryTrial implements AutoCloseable {
 
   /** Lets time pass in which nothing changes. */
   void rest(Duration time) throws IOException, InterruptedException {
-    if (instances.process().waitFor(time.toMillis(), TimeUnit.MILLISECONDS)) {
+    if (instances.awaitExit(time)) {
       throw new IOException("%s: a process has ended, see %s".formatted(name, log));
     }
   }
 
   /** The processes with consumers. */
   List<ProcessHandle> consumers() {
-    return consumers.stream().map(each -> each.process().toHandle()).toList();
+    return consumers.stream().map(ChildProcess::handle).toList();
   }
 
   @Override
   public void close() {
-    consumers.forEach(OrderedProcess::close);
+    consumers.forEach(ChildProcess::close);
     instances.close();
   }
 }

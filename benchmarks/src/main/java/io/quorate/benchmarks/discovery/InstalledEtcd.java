@@ -1,98 +1,56 @@
 package io.quorate.benchmarks.discovery;
 
-import io.quorate.benchmarks.kit.Await;
-import io.quorate.benchmarks.kit.LoopbackPorts;
-import io.quorate.benchmarks.run.LiveProcesses;
-import io.quorate.etcdsim.process.Program;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
+import io.quorate.harness.Installed;
+import io.quorate.harness.Ports;
+import io.quorate.harness.ProcessGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 
 /** A single node of the etcd that is installed, with its defaults. */
 public final class InstalledEtcd implements DiscoveryServer {
-  private static final Duration START_MAX = Duration.ofSeconds(30);
   private static final String URL = "http://127.0.0.1:";
 
-  private final LiveProcesses processes;
-  private final Process process;
+  private final ChildProcess process;
   private final String address;
 
-  private InstalledEtcd(LiveProcesses processes, Process process, String address) {
-    this.processes = processes;
+  private InstalledEtcd(ChildProcess process, String address) {
     this.process = process;
     this.address = address;
   }
 
-  private static Program program() throws IOException {
-    return Program.installed()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "etcd: not on the PATH (expected: etcd 3.4 or newer; on Debian the package"
-                        + " etcd-server has it)"));
-  }
-
   /**
-   * What it says of its version: {@code etcd 3.4.23}.
+   * Returns its version, such as {@code etcd 3.4.23}.
    *
-   * @throws IOException if there is none, saying what to install
+   * @throws IOException if it is not installed
    */
   public static String version() throws IOException {
-    List<String> command = new ArrayList<>(program().command());
-    command.add("--version");
-    Process asked = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(asked.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return said.lines().findFirst().orElse("etcd").replace(" Version:", "");
+    String output = Installed.command("etcd", "--version").runSuccessfully();
+    return output.lines().findFirst().orElse("etcd").replace(" Version:", "");
   }
 
-  static DiscoveryServer start(LiveProcesses processes, Path directory, Path log) throws Exception {
-    List<Integer> ports = LoopbackPorts.free(2);
-    String clients = URL + ports.getFirst();
-    String peers = URL + ports.getLast();
-    List<String> command = new ArrayList<>(program().command());
-    command.addAll(
-        List.of(
-            "--name=n",
-            "--data-dir=" + directory,
-            "--listen-client-urls=" + clients,
-            "--advertise-client-urls=" + clients,
-            "--listen-peer-urls=" + peers,
-            "--initial-advertise-peer-urls=" + peers,
-            "--initial-cluster=n=" + peers));
-    ProcessBuilder builder = new ProcessBuilder(command);
-    // Settings of another etcd on this machine.
-    builder.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
-    Process process =
-        builder
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
-    processes.add(process);
-    InstalledEtcd etcd = new InstalledEtcd(processes, process, clients);
-    try {
-      String unused = Await.until("an answer of etcd", START_MAX, etcd::health);
-      return etcd;
-    } catch (Exception failed) {
-      etcd.close();
-      throw failed;
-    }
-  }
-
-  private Optional<String> health() throws IOException {
-    if (!process.isAlive()) {
-      throw new IOException("etcd: ended with " + process.exitValue());
-    }
-    try {
-      return Optional.of(get("/health")).filter(answer -> answer.contains("true"));
-    } catch (IOException notYet) {
-      return Optional.empty();
-    }
+  static DiscoveryServer start(ProcessGroup processes, Path directory, Path log) throws Exception {
+    String clients = URL + Ports.reserve();
+    String peers = URL + Ports.reserve();
+    Command command =
+        Installed.command(
+                "etcd",
+                "--name=n",
+                "--data-dir=" + directory,
+                "--listen-client-urls=" + clients,
+                "--advertise-client-urls=" + clients,
+                "--listen-peer-urls=" + peers,
+                "--initial-advertise-peer-urls=" + peers,
+                "--initial-cluster=n=" + peers)
+            .withoutVariables("ETCD_")
+            .redirectTo(log);
+    InstalledEtcd etcd = new InstalledEtcd(processes.start(command), clients);
+    etcd.process.awaitReady(() -> etcd.get("/health").contains("true"));
+    return etcd;
   }
 
   private String get(String path) throws IOException {
@@ -108,7 +66,7 @@ public final class InstalledEtcd implements DiscoveryServer {
 
   @Override
   public ProcessHandle process() {
-    return process.toHandle();
+    return process.handle();
   }
 
   @Override
@@ -134,7 +92,6 @@ public final class InstalledEtcd implements DiscoveryServer {
 
   @Override
   public void close() {
-    processes.end(process);
-    process.onExit().join(); // Its directory is deleted next.
+    process.close();
   }
 }

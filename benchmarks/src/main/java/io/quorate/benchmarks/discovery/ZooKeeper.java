@@ -1,57 +1,44 @@
 package io.quorate.benchmarks.discovery;
 
-import io.quorate.benchmarks.kit.LoopbackPorts;
 import io.quorate.benchmarks.run.ClassPaths;
-import io.quorate.benchmarks.run.LiveProcesses;
-import io.quorate.benchmarks.run.OrderedProcess;
 import io.quorate.benchmarks.run.SubjectSpec;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
+import io.quorate.harness.Ports;
+import io.quorate.harness.ProcessGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 
 /** The server that Curator brings for tests. */
 final class ZooKeeper implements DiscoveryServer {
-  private static final Duration START_MAX = Duration.ofSeconds(60);
   private static final String MAIN = "io.quorate.benchmarks.peers.curator.ZooKeeperMain";
 
-  private final OrderedProcess process;
+  private final ChildProcess process;
   private final int port;
 
-  private ZooKeeper(OrderedProcess process, int port) {
+  private ZooKeeper(ChildProcess process, int port) {
     this.process = process;
     this.port = port;
   }
 
   static DiscoveryServer start(
       ClassPaths classPaths,
-      LiveProcesses processes,
+      ProcessGroup processes,
       SubjectSpec.Home home,
       Path directory,
       Path log)
       throws IOException, InterruptedException {
-    int port = LoopbackPorts.free(1).getFirst();
-    OrderedProcess process =
-        OrderedProcess.start(
-            processes,
-            List.of(
-                "-Xms512m",
-                "-Xmx512m",
-                "-XX:-UsePerfData",
-                "-cp",
-                classPaths.of(home),
-                MAIN,
-                directory.toString(),
-                Integer.toString(port)),
-            directory,
-            log);
-    if (process.answer("READY", START_MAX).isEmpty()) {
-      process.close();
-      throw new IOException("ZooKeeper did not start, see " + log);
-    }
+    int port = Ports.reserve();
+    ChildProcess process =
+        processes.start(
+            Command.java(classPaths.of(home), MAIN, "-Xms512m", "-Xmx512m", "-XX:-UsePerfData")
+                .with(directory, port)
+                .in(directory)
+                .logTo(log));
+    process.awaitReady("READY");
     return new ZooKeeper(process, port);
   }
 
@@ -62,7 +49,7 @@ final class ZooKeeper implements DiscoveryServer {
 
   @Override
   public ProcessHandle process() {
-    return process.process().toHandle();
+    return process.handle();
   }
 
   /** Asks with the command {@code srvr}, which every ZooKeeper server answers by default. */
@@ -92,6 +79,5 @@ final class ZooKeeper implements DiscoveryServer {
   @Override
   public void close() {
     process.close();
-    process.process().onExit().join(); // Its directory is deleted next.
   }
 }

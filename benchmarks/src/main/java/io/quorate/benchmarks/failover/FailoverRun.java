@@ -3,9 +3,9 @@ package io.quorate.benchmarks.failover;
 import io.quorate.benchmarks.kit.Banks;
 import io.quorate.benchmarks.kit.Database;
 import io.quorate.benchmarks.report.Machine;
-import io.quorate.benchmarks.run.LiveProcesses;
 import io.quorate.benchmarks.run.PostgresServer;
-import io.quorate.benchmarks.run.WorkDirectory;
+import io.quorate.harness.ProcessGroup;
+import io.quorate.harness.WorkDirectory;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ public final class FailoverRun {
   private static final String DONE = "Done";
   private static final String UNDONE = "Undone";
 
-  private final LiveProcesses processes;
+  private final ProcessGroup processes;
   private final PostgresServer server;
   private final Path work;
   private final PrintStream progress;
@@ -42,7 +42,7 @@ public final class FailoverRun {
    * @param progress gets a line for each kill
    */
   public FailoverRun(
-      LiveProcesses processes, PostgresServer server, Path work, PrintStream progress) {
+      ProcessGroup processes, PostgresServer server, Path work, PrintStream progress) {
     this.processes = processes;
     this.server = server;
     this.work = work;

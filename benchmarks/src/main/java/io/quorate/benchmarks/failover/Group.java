@@ -3,13 +3,12 @@ package io.quorate.benchmarks.failover;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.benchmarks.kit.Banks;
-import io.quorate.benchmarks.kit.LoopbackPorts;
-import io.quorate.benchmarks.run.LiveProcesses;
-import java.io.BufferedReader;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
+import io.quorate.harness.Ports;
+import io.quorate.harness.ProcessGroup;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -27,20 +26,18 @@ final class Group implements AutoCloseable {
    */
   record Line(int node, String text, long atNanos) {}
 
-  private record Running(Process process, Thread listener) {}
-
-  private final LiveProcesses processes;
+  private final ProcessGroup processes;
   private final Path directory;
   private final Banks banks;
   private final List<Integer> ports;
-  private final Map<Integer, Running> running = new ConcurrentHashMap<>();
+  private final Map<Integer, ChildProcess> running = new ConcurrentHashMap<>();
   private final BlockingQueue<Line> said = new LinkedBlockingQueue<>();
 
-  Group(LiveProcesses processes, Path directory, Banks banks) throws IOException {
+  Group(ProcessGroup processes, Path directory, Banks banks) throws IOException {
     this.processes = processes;
     this.directory = directory;
     this.banks = banks;
-    this.ports = LoopbackPorts.free(NODES);
+    this.ports = Ports.reserve(NODES);
     for (int node = 1; node <= NODES; node++) {
       start(node);
     }
@@ -51,61 +48,30 @@ final class Group implements AutoCloseable {
   }
 
   void start(int node) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp"));
-    command.add(System.getProperty("java.class.path"));
-    command.add(Member.class.getName());
-    command.add(Integer.toString(node));
-    command.add(directory.resolve("node-" + node).toString());
-    command.addAll(List.of(banks.first(), banks.second(), banks.user()));
-    ports.forEach(port -> command.add(port.toString()));
-    Path log = directory.resolve("node-" + node + ".log");
-    Process process =
-        new ProcessBuilder(command)
-            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
-    processes.add(process);
-    Thread listener = Thread.ofPlatform().daemon().start(() -> listen(node, process));
-    running.put(node, new Running(process, listener));
+    Command command =
+        Command.java(Member.class, "-Xmx512m", "-XX:+UseSerialGC", "-XX:-UsePerfData")
+            .with(node, directory.resolve("node-" + node))
+            .with(banks.first(), banks.second(), banks.user(), ports)
+            .logTo(directory.resolve("node-" + node + ".log"));
+    running.put(
+        node, processes.start(command, text -> said.add(new Line(node, text, System.nanoTime()))));
   }
 
-  /** A line that was cut by the death of who said it is not heard. */
-  private void listen(int node, Process process) {
-    try (BufferedReader out = process.inputReader(StandardCharsets.US_ASCII)) {
-      StringBuilder line = new StringBuilder();
-      for (int next = out.read(); next >= 0; next = out.read()) {
-        if (next == '\n') {
-          said.add(new Line(node, line.toString(), System.nanoTime()));
-          line.setLength(0);
-        } else {
-          line.append((char) next);
-        }
-      }
-    } catch (IOException killed) {
-      // All that it said before was read.
+  /** Stops new transfers. The leader finishes those in flight. */
+  void rest() {
+    running.values().forEach(each -> each.send(""));
+  }
+
+  /** Sends SIGKILL, and returns once the node has exited and all its output has been read. */
+  void kill(int node) {
+    try (ChildProcess dead = requireNonNull(running.remove(node), "the node does not run")) {
+      dead.kill();
+      dead.onOutputEnd().join();
     }
-  }
-
-  /** Has all transfers end, and no more begin. The leader finishes those in progress. */
-  void rest() throws IOException {
-    for (Running each : running.values()) {
-      each.process.outputWriter().append('\n').flush();
-    }
-  }
-
-  /** {@code kill -9}; returns when it is gone, and all that it said was heard. */
-  void kill(int node) throws InterruptedException {
-    Running dead = requireNonNull(running.remove(node), "the node does not run");
-    // By its handle: destroying the process itself would close what it has said.
-    dead.process.toHandle().destroyForcibly();
-    dead.process.waitFor();
-    dead.listener.join();
-    processes.end(dead.process);
   }
 
   @Override
   public void close() {
-    running.values().forEach(each -> processes.end(each.process));
+    running.values().forEach(ChildProcess::close);
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.benchmarks.run.Forks;
 import io.quorate.benchmarks.run.PostgresServer;
 import io.quorate.benchmarks.run.SubjectSpec;
 import io.quorate.benchmarks.run.Trial;
+import io.quorate.harness.Installed;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -67,19 +68,7 @@ public final class ForceCount {
 
   /** Whether {@code strace} can be run here. */
   public static boolean canTrace() {
-    try {
-      Process process =
-          new ProcessBuilder("strace", "--version")
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      return process.waitFor() == 0;
-    } catch (IOException absent) {
-      return false;
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    return Installed.find("strace").isPresent();
   }
 
   /**

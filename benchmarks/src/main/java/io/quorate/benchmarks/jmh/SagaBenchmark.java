@@ -2,12 +2,12 @@ package io.quorate.benchmarks.jmh;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.benchmarks.run.WorkDirectory;
 import io.quorate.benchmarks.subjects.ThreeSteps;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.harness.WorkDirectory;
 import io.quorate.saga.Durability;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.quorate.benchmarks.jmh;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.benchmarks.run.WorkDirectory;
 import io.quorate.benchmarks.subjects.IdlePair;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.harness.WorkDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

@@ -1,9 +1,9 @@
 package io.quorate.benchmarks.jmh;
 
-import io.quorate.benchmarks.run.WorkDirectory;
 import io.quorate.benchmarks.subjects.Payload;
 import io.quorate.core.wal.WalConfig;
 import io.quorate.core.wal.WriteAheadLog;
+import io.quorate.harness.WorkDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

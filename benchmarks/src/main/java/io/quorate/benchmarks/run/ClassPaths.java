@@ -30,7 +30,7 @@ public record ClassPaths(Path home) {
         Path list = target.resolve("classpath.txt");
         if (!Files.exists(list)) {
           throw new IOException(
-              list + ": missing (build it: ./mvnw -pl benchmarks -am -DskipTests package)");
+              list + ": missing (build it: ./mvnw -Ppeers -pl benchmarks -am -DskipTests package)");
         }
         yield target.resolve("classes") + File.pathSeparator + Files.readString(list).strip();
       }

@@ -4,14 +4,14 @@ import io.quorate.benchmarks.kit.ForkMain;
 import io.quorate.benchmarks.kit.ForkSpec;
 import io.quorate.benchmarks.kit.Sample;
 import io.quorate.benchmarks.kit.TurnsMain;
-import java.io.BufferedReader;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
+import io.quorate.harness.ProcessGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Makes measured processes. */
 public final class Forks {
@@ -28,9 +28,9 @@ public final class Forks {
   private static final int LOG_LINES_SHOWN = 15;
 
   private final ClassPaths classPaths;
-  private final LiveProcesses processes;
+  private final ProcessGroup processes;
 
-  public Forks(ClassPaths classPaths, LiveProcesses processes) {
+  public Forks(ClassPaths classPaths, ProcessGroup processes) {
     this.classPaths = classPaths;
     this.processes = processes;
   }
@@ -39,57 +39,40 @@ public final class Forks {
    * Runs one process to its end. It is killed when it takes longer than its task can need.
    *
    * @param prefix a command to run it under, for example a tracer; usually empty
-   * @param log receives what the process prints on standard error
+   * @param log receives the output of the process
    */
   public ForkOutcome run(
       List<String> prefix, SubjectSpec.Home home, ForkSpec spec, Path log, Duration limit)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(prefix);
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(arguments(ForkMain.class, home, spec));
-    Process process =
-        new ProcessBuilder(command)
-            // Some write to where they are started, whatever they are told.
-            .directory(spec.directory().toFile())
-            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
-    processes.add(process);
-    try {
-      List<String> lines = new ArrayList<>();
-      Thread reader = Thread.ofVirtual().start(() -> readAll(process, lines));
-      boolean ended = process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
-      if (!ended) {
-        LiveProcesses.kill(process);
-      }
-      reader.join();
-      if (!ended) {
+    try (ChildProcess process =
+        processes.start(command(ForkMain.class, home, spec, log).under(prefix))) {
+      if (!process.awaitExit(limit)) {
         return new ForkOutcome.Failed("no end after " + limit + tail(log));
       }
-      if (process.exitValue() != 0 || !lines.contains(ForkMain.DONE)) {
-        return new ForkOutcome.Failed("exit " + process.exitValue() + tail(log));
+      List<String> lines = process.remainingLines();
+      if (process.awaitExit() != 0 || !lines.contains(ForkMain.DONE)) {
+        return new ForkOutcome.Failed("exit " + process.awaitExit() + tail(log));
       }
       return new ForkOutcome.Finished(
           lines.stream()
               .filter(line -> line.startsWith(ForkMain.SAMPLE))
               .map(line -> Sample.decode(line.substring(ForkMain.SAMPLE.length())))
               .toList());
-    } finally {
-      processes.end(process);
     }
   }
 
-  /** Starts a process that measures whenever it is told to; see {@link TurnsMain}. */
-  OrderedProcess takeTurns(SubjectSpec.Home home, ForkSpec spec, Path log) throws IOException {
-    return OrderedProcess.start(
-        processes, arguments(TurnsMain.class, home, spec), spec.directory(), log);
+  /** Starts a process that measures on request; see {@link TurnsMain}. */
+  ChildProcess takeTurns(SubjectSpec.Home home, ForkSpec spec, Path log) throws IOException {
+    return processes.start(command(TurnsMain.class, home, spec, log));
   }
 
-  private List<String> arguments(Class<?> main, SubjectSpec.Home home, ForkSpec spec)
+  private Command command(Class<?> main, SubjectSpec.Home home, ForkSpec spec, Path log)
       throws IOException {
-    List<String> arguments = new ArrayList<>(JVM_FLAGS);
-    arguments.addAll(List.of("-cp", classPaths.of(home), main.getName()));
-    arguments.addAll(spec.arguments());
-    return arguments;
+    return Command.java(classPaths.of(home), main.getName(), JVM_FLAGS)
+        .with(spec.arguments())
+        // Some subjects write to their working directory, whatever their configuration.
+        .in(spec.directory())
+        .logTo(log);
   }
 
   /** The longest that measuring may take. */
@@ -98,14 +81,6 @@ public final class Forks {
     return OPENING_MAX
         .plus(task.firstWarmup().multipliedBy(2))
         .plus(load.multipliedBy(task.loads().size()));
-  }
-
-  private static void readAll(Process process, List<String> lines) {
-    try (BufferedReader out = process.inputReader()) {
-      out.lines().forEach(lines::add);
-    } catch (IOException killed) {
-      // Its exit status tells.
-    }
   }
 
   /** What the process said last, less the frames of stack traces. */

@@ -1,9 +1,10 @@
 package io.quorate.benchmarks.run;
 
 import io.quorate.benchmarks.kit.Database;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import io.quorate.harness.Ports;
+import io.quorate.harness.Postgres;
+import io.quorate.harness.WorkDirectory;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -19,9 +20,9 @@ import java.util.Map;
  * Stops when it is closed or the JVM shuts down.
  */
 public final class PostgresServer implements AutoCloseable {
-  /** The embedded server's own defaults trade durability for speed: take that back. */
-  private static final Map<String, String> DURABLE =
-      Map.of("fsync", "on", "synchronous_commit", "on", "full_page_writes", "on");
+  /** Checked after the start: figures of a server that is not durable would mean nothing. */
+  private static final List<String> DURABLE =
+      List.of("fsync", "synchronous_commit", "full_page_writes");
 
   private static final Map<String, String> SETTINGS =
       Map.of(
@@ -32,16 +33,16 @@ public final class PostgresServer implements AutoCloseable {
   private static final List<String> REPORTED =
       List.of("fsync", "synchronous_commit", "wal_sync_method");
 
-  private static final Duration START_MAX = Duration.ofSeconds(60);
   private static final Duration LEAVE_MAX = Duration.ofSeconds(10);
-  private static final String USER = "postgres";
 
-  private final EmbeddedPostgres server;
+  private final Postgres server;
+  private final Path directory;
   private final long pid;
 
-  private PostgresServer(EmbeddedPostgres server, long pid) {
+  private PostgresServer(Postgres server, Path directory) throws IOException {
     this.server = server;
-    this.pid = pid;
+    this.directory = directory;
+    this.pid = server.pid();
   }
 
   /**
@@ -51,28 +52,18 @@ public final class PostgresServer implements AutoCloseable {
    * @throws IllegalStateException when it would not be durable
    */
   public static PostgresServer start(Path directory) throws IOException, SQLException {
-    Path data = WorkDirectory.emptied(directory);
-    EmbeddedPostgres.Builder builder =
-        EmbeddedPostgres.builder()
-            .setDataDirectory(data)
-            .setCleanDataDirectory(true)
-            .setPGStartupWait(START_MAX);
-    DURABLE.forEach(builder::setServerConfig);
-    SETTINGS.forEach(builder::setServerConfig);
-    EmbeddedPostgres embedded = builder.start();
+    Postgres started = Postgres.start(WorkDirectory.emptied(directory), Ports.reserve(), SETTINGS);
     try {
-      long pid = Long.parseLong(Files.readAllLines(data.resolve("postmaster.pid")).getFirst());
-      PostgresServer server = new PostgresServer(embedded, pid);
-      for (Map.Entry<String, String> setting : DURABLE.entrySet()) {
-        String actual = server.ask("show " + setting.getKey());
-        if (!actual.equals(setting.getValue())) {
-          throw new IllegalStateException(
-              "%s: %s (expected: %s)".formatted(setting.getKey(), actual, setting.getValue()));
+      PostgresServer server = new PostgresServer(started, directory);
+      for (String setting : DURABLE) {
+        String actual = server.ask("show " + setting);
+        if (!actual.equals("on")) {
+          throw new IllegalStateException("%s: %s (expected: on)".formatted(setting, actual));
         }
       }
       return server;
     } catch (IOException | SQLException | RuntimeException failed) {
-      embedded.close();
+      started.close();
       throw failed;
     }
   }
@@ -87,13 +78,13 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   void stopAutovacuum() throws SQLException {
-    execute("alter system set autovacuum = off");
-    execute("select pg_reload_conf()");
+    server.execute("alter system set autovacuum = off");
+    server.execute("select pg_reload_conf()");
   }
 
   /** Where it listens, on loopback. */
   public int port() {
-    return server.getPort();
+    return server.port();
   }
 
   /** Ends the process that serves a connection, and returns once it has ended. */
@@ -110,19 +101,19 @@ public final class PostgresServer implements AutoCloseable {
 
   /** Makes an empty database. */
   public Database create(String name) throws SQLException {
-    execute("create database " + name);
-    return new Database(server.getJdbcUrl(USER, name), USER, pid);
+    server.execute("create database " + name);
+    return new Database(server.url(name), Postgres.USER, pid);
   }
 
   /** Removes a database with its connections and with what is still prepared in it. */
   public void drop(String name) throws SQLException {
     rollBackPrepared(name);
-    execute("drop database " + name + " with (force)");
+    server.execute("drop database " + name + " with (force)");
   }
 
   /** Rolls back all that is prepared in a database. */
   public void rollBackPrepared(String name) throws SQLException {
-    try (Connection connection = server.getDatabase(USER, name).getConnection();
+    try (Connection connection = server.dataSource(name).getConnection();
         Statement statement = connection.createStatement()) {
       List<String> prepared = new ArrayList<>();
       try (ResultSet row =
@@ -161,7 +152,7 @@ public final class PostgresServer implements AutoCloseable {
         throw new IllegalStateException(
             names + ": still connected after " + LEAVE_MAX + " (expected: no connection)");
       }
-      execute("select pg_sleep(0.05)");
+      server.execute("select pg_sleep(0.05)");
     }
     return new Counters(
         Long.parseLong(
@@ -172,7 +163,7 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   private String ask(String query) throws SQLException {
-    try (Connection connection = server.getPostgresDatabase().getConnection();
+    try (Connection connection = server.dataSource().getConnection();
         Statement statement = connection.createStatement();
         ResultSet answer = statement.executeQuery(query)) {
       answer.next();
@@ -180,15 +171,9 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
-  private void execute(String command) throws SQLException {
-    try (Connection connection = server.getPostgresDatabase().getConnection();
-        Statement statement = connection.createStatement()) {
-      statement.execute(command);
-    }
-  }
-
   @Override
   public void close() throws IOException {
     server.close();
+    WorkDirectory.delete(directory);
   }
 }

@@ -3,6 +3,8 @@ package io.quorate.benchmarks.run;
 import io.quorate.benchmarks.kit.Banks;
 import io.quorate.benchmarks.kit.Database;
 import io.quorate.benchmarks.kit.ForkSpec;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.WorkDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -74,7 +76,7 @@ public final class Trial implements AutoCloseable {
   }
 
   /** Starts the subject's process, which then waits for its turns. */
-  OrderedProcess takeTurns(ForkSpec.Measure task) throws IOException {
+  ChildProcess takeTurns(ForkSpec.Measure task) throws IOException {
     return forks.takeTurns(subject.home(), spec(task), log);
   }
 

@@ -6,6 +6,7 @@ import io.quorate.benchmarks.kit.Load;
 import io.quorate.benchmarks.kit.Sample;
 import io.quorate.benchmarks.kit.TurnsMain;
 import io.quorate.benchmarks.run.Benchmark.Comparison;
+import io.quorate.harness.ChildProcess;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -115,12 +116,12 @@ public final class TwoVersions {
     Duration limit = Forks.limit(task);
     try (Trial first = Trial.open(forks, subject, ours.work(), ours.server());
         Trial second = Trial.open(forks, other, others.work(), others.server());
-        OrderedProcess one = first.takeTurns(task)) {
+        ChildProcess one = first.takeTurns(task)) {
       List<Side> sides = new ArrayList<>(List.of(new Side(subject.name(), first, one)));
       if (answer(sides.getFirst(), TurnsMain.READY, limit).isEmpty()) {
         return;
       }
-      try (OrderedProcess two = second.takeTurns(task)) {
+      try (ChildProcess two = second.takeTurns(task)) {
         sides.add(new Side(other.name(), second, two));
         if (answer(sides.getLast(), TurnsMain.READY, limit).isEmpty()
             || !alternate(sides, schedule, limit)) {
@@ -130,7 +131,7 @@ public final class TwoVersions {
     }
   }
 
-  private record Side(String name, Trial trial, OrderedProcess process) {}
+  private record Side(String name, Trial trial, ChildProcess process) {}
 
   /** Returns whether both have answered all turns. */
   private boolean alternate(List<Side> sides, Schedule schedule, Duration limit)
@@ -138,7 +139,7 @@ public final class TwoVersions {
     for (int round = 0; round < schedule.rounds(); round++) {
       for (Load load : schedule.loads()) {
         for (Side side : round % 2 == 0 ? sides : sides.reversed()) {
-          side.process().order(load.toString());
+          side.process().send(load.toString());
           Optional<String> sample = answer(side, ForkMain.SAMPLE, limit);
           if (sample.isEmpty()) {
             return false;
@@ -155,7 +156,7 @@ public final class TwoVersions {
 
   private Optional<String> answer(Side side, String beginning, Duration limit)
       throws IOException, InterruptedException {
-    Optional<String> answer = side.process().answer(beginning, limit);
+    Optional<String> answer = side.process().readLine(beginning, limit);
     if (answer.isEmpty()) {
       failures.put(side.name(), "no answer" + side.trial().lastWords());
     }

@@ -2,10 +2,10 @@ package io.quorate.benchmarks.safety;
 
 import io.quorate.benchmarks.kit.Database;
 import io.quorate.benchmarks.run.ClassPaths;
-import io.quorate.benchmarks.run.LiveProcesses;
 import io.quorate.benchmarks.run.PostgresServer;
 import io.quorate.benchmarks.run.SubjectSpec;
-import io.quorate.benchmarks.run.WorkDirectory;
+import io.quorate.harness.ProcessGroup;
+import io.quorate.harness.WorkDirectory;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ public final class SafetyRun {
   private static final String SECOND = "second_bank";
 
   private final ClassPaths classPaths;
-  private final LiveProcesses processes;
+  private final ProcessGroup processes;
   private final PostgresServer postgres;
   private final Path work;
   private final PrintStream progress;
@@ -39,7 +39,7 @@ public final class SafetyRun {
    */
   public SafetyRun(
       ClassPaths classPaths,
-      LiveProcesses processes,
+      ProcessGroup processes,
       PostgresServer postgres,
       Path work,
       PrintStream progress,

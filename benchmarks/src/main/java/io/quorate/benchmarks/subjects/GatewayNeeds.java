@@ -11,7 +11,7 @@ import io.quorate.benchmarks.report.Row;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.Benchmark.Comparison;
 import io.quorate.benchmarks.run.SubjectSpec;
-import io.quorate.benchmarks.run.WorkDirectory;
+import io.quorate.harness.WorkDirectory;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -2,18 +2,19 @@ package io.quorate.benchmarks.subjects;
 
 import io.quorate.benchmarks.run.ClassPaths;
 import io.quorate.benchmarks.run.SubjectSpec;
+import io.quorate.harness.Command;
+import io.quorate.harness.Installed;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 /** How a gateway is started that listens on one port and calls a service at another one. */
 public enum GatewayProcess {
   /** Ours, as the launcher runs it. */
   QUORATE {
     @Override
-    List<String> command(Path directory, int listen, int service) throws IOException {
+    Command command(Path directory, int listen, int service) throws IOException {
       Path file =
           Files.writeString(
               directory.resolve("gateway.yaml"),
@@ -26,20 +27,20 @@ public enum GatewayProcess {
                   policy: timeout=5s, limitMin=1000
               """
                   .formatted(listen, service));
-      return List.of(root().resolve("quorate").toString(), "gateway", "--config", file.toString());
+      return Command.of(root().resolve("quorate"), "gateway", "--config", file);
     }
   },
   /** Copies messages between a server and a channel of gRPC. */
   GRPC_JAVA {
     @Override
-    List<String> command(Path directory, int listen, int service) throws IOException {
+    Command command(Path directory, int listen, int service) throws IOException {
       return java(new SubjectSpec.Ours(), GrpcProxy.class.getName(), listen, service);
     }
   },
   /** Its own transcoding, and its client. */
   VERTX {
     @Override
-    List<String> command(Path directory, int listen, int service) throws IOException {
+    Command command(Path directory, int listen, int service) throws IOException {
       return java(
           new SubjectSpec.Peer("vertx"),
           "io.quorate.benchmarks.peers.vertx.VertxGateway",
@@ -50,7 +51,7 @@ public enum GatewayProcess {
   /** Its own transcoding, and its client. */
   ARMERIA {
     @Override
-    List<String> command(Path directory, int listen, int service) throws IOException {
+    Command command(Path directory, int listen, int service) throws IOException {
       return java(
           new SubjectSpec.Peer("armeria"),
           "io.quorate.benchmarks.peers.armeria.ArmeriaGateway",
@@ -61,7 +62,7 @@ public enum GatewayProcess {
   /** The one that is installed. */
   NGINX {
     @Override
-    List<String> command(Path directory, int listen, int service) throws IOException {
+    Command command(Path directory, int listen, int service) throws IOException {
       Path file =
           Files.writeString(
               directory.resolve("nginx.conf"),
@@ -91,13 +92,13 @@ public enum GatewayProcess {
               }
               """
                   .formatted(directory, listen, service));
-      return List.of("nginx", "-c", file.toString());
+      return Installed.command("nginx", "-c", file);
     }
   },
   /** The one that is installed. */
   HAPROXY {
     @Override
-    List<String> command(Path directory, int listen, int service) throws IOException {
+    Command command(Path directory, int listen, int service) throws IOException {
       Path file =
           Files.writeString(
               directory.resolve("haproxy.cfg"),
@@ -118,19 +119,14 @@ public enum GatewayProcess {
                 server only 127.0.0.1:%d proto h2
               """
                   .formatted(listen, service));
-      return List.of("haproxy", "-f", file.toString());
+      return Installed.command("haproxy", "-f", file);
     }
   };
 
-  private static List<String> java(SubjectSpec.Home home, String main, int listen, int service)
+  private static Command java(SubjectSpec.Home home, String main, int listen, int service)
       throws IOException {
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-cp",
-        new ClassPaths(root().resolve("benchmarks")).of(home),
-        main,
-        Integer.toString(listen),
-        Integer.toString(service));
+    return Command.java(new ClassPaths(root().resolve("benchmarks")).of(home), main)
+        .with(listen, service);
   }
 
   /** Classes and jar of this module both lie three levels below it. */
@@ -150,5 +146,5 @@ public enum GatewayProcess {
    *
    * @param directory for its files
    */
-  abstract List<String> command(Path directory, int listen, int service) throws IOException;
+  abstract Command command(Path directory, int listen, int service) throws IOException;
 }

@@ -3,9 +3,9 @@ package io.quorate.benchmarks.subjects;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.benchmarks.kit.Await;
-import io.quorate.benchmarks.kit.LoopbackPorts;
 import io.quorate.benchmarks.kit.RaftSubject;
 import io.quorate.benchmarks.kit.SubjectContext;
+import io.quorate.harness.Ports;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftServer;
 import io.quorate.raft.ServerConfig;
@@ -66,7 +66,7 @@ public final class QuorateRaft implements RaftSubject {
 
   public QuorateRaft(SubjectContext context) throws Exception {
     Map<Long, PeerAddress> peers = new HashMap<>();
-    for (int port : LoopbackPorts.free(NODES)) {
+    for (int port : Ports.reserve(NODES)) {
       peers.put(peers.size() + 1L, new PeerAddress(HOST, port));
     }
     List<RaftNode> nodes = new ArrayList<>();

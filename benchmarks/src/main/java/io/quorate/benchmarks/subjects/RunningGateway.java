@@ -8,9 +8,10 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.quorate.benchmarks.greeting.GreetRequest;
 import io.quorate.benchmarks.greeting.GreeterGrpc;
-import io.quorate.benchmarks.kit.Await;
-import io.quorate.benchmarks.kit.LoopbackPorts;
 import io.quorate.benchmarks.subjects.GatewayRequests.Protocol;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
+import io.quorate.harness.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,26 +20,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
 /** A gateway as a process. The service behind it and the client are in this process. */
 final class RunningGateway implements AutoCloseable {
-  private static final Duration START_MAX = Duration.ofMinutes(5);
   private static final List<String> TOPICS = List.of("weather", "news");
 
   private final Protocol protocol;
   private final Server service;
-  private final Process process;
+  private final ChildProcess process;
   private final InetSocketAddress address;
   private final Queue<ManagedChannel> channels = new ConcurrentLinkedQueue<>();
   private final ManagedChannel channel;
   private final GreeterGrpc.GreeterBlockingStub stub;
   private final JsonClient http;
 
-  private RunningGateway(Protocol protocol, Server service, Process process, int port) {
+  private RunningGateway(Protocol protocol, Server service, ChildProcess process, int port) {
     this.protocol = protocol;
     this.service = service;
     this.process = process;
@@ -68,12 +67,11 @@ final class RunningGateway implements AutoCloseable {
             .addService(ProtoReflectionServiceV1.newInstance())
             .build()
             .start();
-    int port = LoopbackPorts.free(1).getFirst();
-    ProcessBuilder process =
-        new ProcessBuilder(kind.command(directory, port, service.getPort()))
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("gateway.log").toFile());
-    process.environment().putAll(environment);
+    int port = Ports.reserve();
+    Command process =
+        kind.command(directory, port, service.getPort())
+            .environment(environment)
+            .redirectTo(directory.resolve("gateway.log"));
     return new RunningGateway(
         Protocol.valueOf(options.getOrDefault(GatewayRequests.PROTOCOL, "GRPC")),
         service,
@@ -83,20 +81,12 @@ final class RunningGateway implements AutoCloseable {
 
   /** Waits until the first call is answered. */
   void awaitAnswer() throws Exception {
-    boolean unused = Await.until("an answer through the gateway", START_MAX, this::answers);
-  }
-
-  private Optional<Boolean> answers() throws Exception {
-    if (!process.isAlive()) {
-      throw new IOException("gateway: ended with " + process.exitValue());
-    }
-    try {
-      call("first");
-      return Optional.of(true);
-    } catch (IOException | RuntimeException notYet) {
-      channel.resetConnectBackoff();
-      return Optional.empty();
-    }
+    process.awaitReady(
+        () -> {
+          channel.resetConnectBackoff();
+          call("first");
+          return true;
+        });
   }
 
   /** Makes a call, and looks at the answer. */
@@ -129,7 +119,7 @@ final class RunningGateway implements AutoCloseable {
   }
 
   private Stream<ProcessHandle> processes() {
-    return Stream.concat(Stream.of(process.toHandle()), process.descendants());
+    return Stream.concat(Stream.of(process.handle()), process.handle().descendants());
   }
 
   /** The processor time that it has used, with its children. */
@@ -156,9 +146,7 @@ final class RunningGateway implements AutoCloseable {
   public void close() {
     http.close();
     channels.forEach(ManagedChannel::shutdownNow);
-    process.descendants().forEach(ProcessHandle::destroy);
-    process.destroy();
-    process.onExit().join(); // Its directory is deleted next.
+    process.close();
     service.shutdownNow();
   }
 }

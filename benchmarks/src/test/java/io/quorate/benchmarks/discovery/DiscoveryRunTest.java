@@ -8,9 +8,9 @@ import io.quorate.benchmarks.report.ReportFile;
 import io.quorate.benchmarks.report.ReportTable;
 import io.quorate.benchmarks.report.ResultFormat;
 import io.quorate.benchmarks.run.ClassPaths;
-import io.quorate.benchmarks.run.LiveProcesses;
 import io.quorate.benchmarks.run.SubjectSpec;
 import io.quorate.etcd.EtcdNode;
+import io.quorate.harness.ProcessGroup;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -63,7 +63,7 @@ final class DiscoveryRunTest {
     }
   }
 
-  private DiscoveryRun.Measured run(LiveProcesses processes, List<Contender> contenders)
+  private DiscoveryRun.Measured run(ProcessGroup processes, List<Contender> contenders)
       throws Exception {
     ClassPaths classPaths = new ClassPaths(Path.of("").toAbsolutePath());
     PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
@@ -72,7 +72,7 @@ final class DiscoveryRunTest {
 
   @Test
   void every_library_has_all_figures_and_they_agree_with_each_other() throws Exception {
-    try (LiveProcesses processes = LiveProcesses.guarded()) {
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
       List<Contender> contenders =
           Contenders.all(new ClassPaths(Path.of("").toAbsolutePath()), processes).stream()
               .map(
@@ -127,7 +127,7 @@ final class DiscoveryRunTest {
 
   @Test
   void library_that_fails_is_left_out_with_its_reason() throws Exception {
-    try (LiveProcesses processes = LiveProcesses.guarded()) {
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
       SubjectSpec absent = SubjectSpec.ours("absent", DiscoveryRunTest.class, Map.of());
       DiscoveryRun.Measured measured =
           run(processes, List.of(new Contender(absent, Embedded::start)));

@@ -3,8 +3,8 @@ package io.quorate.benchmarks.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.benchmarks.report.Machine;
-import io.quorate.benchmarks.run.LiveProcesses;
 import io.quorate.benchmarks.run.PostgresServer;
+import io.quorate.harness.ProcessGroup;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ final class FailoverRunTest {
 
   @Test
   void the_next_leader_finishes_what_the_dead_one_began() throws Exception {
-    try (LiveProcesses processes = LiveProcesses.guarded();
+    try (ProcessGroup processes = ProcessGroup.guarded();
         PostgresServer server = PostgresServer.start(work.resolve("postgres"))) {
       FailoverReport report =
           new FailoverRun(processes, server, work, new PrintStream(OutputStream.nullOutputStream()))

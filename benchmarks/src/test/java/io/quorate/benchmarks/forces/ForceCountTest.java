@@ -1,7 +1,6 @@
 package io.quorate.benchmarks.forces;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.quorate.benchmarks.report.Machine;
 import io.quorate.benchmarks.report.Report;
@@ -9,9 +8,9 @@ import io.quorate.benchmarks.report.Row;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.ClassPaths;
 import io.quorate.benchmarks.run.Forks;
-import io.quorate.benchmarks.run.LiveProcesses;
 import io.quorate.benchmarks.run.SubjectSpec;
 import io.quorate.benchmarks.run.TrialSubjects;
+import io.quorate.harness.ProcessGroup;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -36,8 +35,8 @@ final class ForceCountTest {
   @Test
   void forces_of_a_unit_are_counted_and_those_of_opening_and_closing_are_not(@TempDir Path work)
       throws Exception {
-    assumeThat(ForceCount.canTrace()).as("strace is installed").isTrue();
-    try (LiveProcesses processes = LiveProcesses.guarded()) {
+    assertThat(ForceCount.canTrace()).as("strace is installed").isTrue();
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
       Forks forks = new Forks(new ClassPaths(work), processes);
       Report report =
           new ForceCount(forks, 10, 60, work, new PrintStream(OutputStream.nullOutputStream()))

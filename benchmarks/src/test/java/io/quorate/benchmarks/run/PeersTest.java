@@ -6,6 +6,8 @@ import io.quorate.benchmarks.kit.Database;
 import io.quorate.benchmarks.kit.ForkSpec;
 import io.quorate.benchmarks.subjects.AutocommitFloor;
 import io.quorate.benchmarks.subjects.QuorateSaga;
+import io.quorate.harness.ProcessGroup;
+import io.quorate.harness.WorkDirectory;
 import io.quorate.saga.Durability;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -103,7 +105,7 @@ final class PeersTest {
     ForkSpec spec =
         new ForkSpec(
             subject.className(), subject.options(), directory, given, new ForkSpec.Count(SAGAS));
-    try (LiveProcesses processes = LiveProcesses.guarded()) {
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
       Forks forks = new Forks(new ClassPaths(Path.of("").toAbsolutePath()), processes);
       ForkOutcome outcome =
           forks.run(List.of(), subject.home(), spec, work.resolve(database + ".log"), LIMIT);

@@ -3,6 +3,7 @@ package io.quorate.benchmarks.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.benchmarks.kit.ForkSpec;
+import io.quorate.harness.ProcessGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +41,7 @@ final class RaftPeersTest {
         SubjectSpec.peer(module, module, PACKAGE + className, Map.of(variant[0], variant[1]));
     ForkSpec spec =
         new ForkSpec(peer.className(), peer.options(), work, null, new ForkSpec.Count(PROPOSALS));
-    try (LiveProcesses processes = LiveProcesses.guarded()) {
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
       Forks forks = new Forks(new ClassPaths(Path.of("").toAbsolutePath()), processes);
       ForkOutcome outcome = forks.run(List.of(), peer.home(), spec, work.resolve("log.txt"), LIMIT);
       assertThat(outcome).isInstanceOf(ForkOutcome.Finished.class);

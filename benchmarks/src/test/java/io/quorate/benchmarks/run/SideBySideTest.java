@@ -11,6 +11,9 @@ import io.quorate.benchmarks.report.Report;
 import io.quorate.benchmarks.report.ReportFile;
 import io.quorate.benchmarks.report.ResultFormat;
 import io.quorate.core.time.Ticker;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
+import io.quorate.harness.ProcessGroup;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -64,11 +67,11 @@ final class SideBySideTest {
             List.of(new Benchmark.Comparison("short", "long")),
             List.of("Nothing is equal."));
     SideBySide.Measured measured;
-    try (LiveProcesses processes = LiveProcesses.guarded()) {
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
       SideBySide run =
           new SideBySide(forks(processes), Ticker.system(), work, new PrintStream(progress, true));
       measured = run.run(benchmark, SCHEDULE, null);
-      assertThat(processes.count()).isZero();
+      assertThat(processes.running()).isZero();
     }
     assertThat(progress.toString(StandardCharsets.UTF_8).lines().filter(l -> l.startsWith("round")))
         .containsExactly(
@@ -127,7 +130,7 @@ final class SideBySideTest {
             Duration.ofMillis(20),
             Duration.ofMillis(100),
             Duration.ofMinutes(1));
-    try (LiveProcesses processes = LiveProcesses.guarded()) {
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
       SideBySide run =
           new SideBySide(forks(processes), Ticker.system(), work, new PrintStream(progress, true));
       SideBySide.Measured measured = run.run(benchmark, windows, null);
@@ -155,7 +158,7 @@ final class SideBySideTest {
             Duration.ofMillis(1),
             Duration.ofMillis(1),
             Duration.ZERO);
-    try (LiveProcesses processes = LiveProcesses.guarded()) {
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
       SideBySide run =
           new SideBySide(forks(processes), Ticker.system(), work, new PrintStream(progress, true));
       SideBySide.Measured measured = run.run(benchmark, noTime, null);
@@ -167,14 +170,14 @@ final class SideBySideTest {
 
   @Test
   void process_that_does_not_end_in_time_is_killed() throws Exception {
-    try (LiveProcesses processes = LiveProcesses.guarded();
+    try (ProcessGroup processes = ProcessGroup.guarded();
         Trial trial = Trial.open(forks(processes), STUCK, work, null)) {
       ForkOutcome outcome = trial.run(List.of(), new ForkSpec.Count(1), Duration.ofMillis(1500));
       assertThat(outcome)
           .isInstanceOfSatisfying(
               ForkOutcome.Failed.class,
               failed -> assertThat(failed.why()).startsWith("no end after PT1.5S"));
-      assertThat(processes.count()).isZero();
+      assertThat(processes.running()).isZero();
     }
     // What was killed is listed until the system has noted its end.
     for (ProcessHandle killed : descendants()) {
@@ -187,7 +190,7 @@ final class SideBySideTest {
   void process_that_ends_before_its_task_is_done_has_failed_whatever_its_exit_says()
       throws Exception {
     SubjectSpec quitting = SubjectSpec.ours("quitting", TrialSubjects.Quitting.class, Map.of());
-    try (LiveProcesses processes = LiveProcesses.guarded();
+    try (ProcessGroup processes = ProcessGroup.guarded();
         Trial trial = Trial.open(forks(processes), quitting, work, null)) {
       assertThat(trial.run(List.of(), new ForkSpec.Count(1), Duration.ofMinutes(1)))
           .isInstanceOfSatisfying(
@@ -197,24 +200,18 @@ final class SideBySideTest {
 
   @Test
   void closing_kills_what_still_runs() throws Exception {
-    Process orphan;
-    try (LiveProcesses processes = LiveProcesses.guarded()) {
-      orphan = stuckProcess();
-      processes.add(orphan);
+    ChildProcess orphan;
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
+      orphan = processes.start(stuckProcess());
     }
-    assertThat(orphan.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(orphan.isAlive()).isFalse();
   }
 
   @Test
   void process_ends_by_itself_when_its_parent_is_gone() throws Exception {
-    Process orphan = stuckProcess();
-    try {
-      // What the kernel does when the parent dies, however it dies.
-      orphan.getOutputStream().close();
-      assertThat(orphan.waitFor(60, TimeUnit.SECONDS)).isTrue();
-      assertThat(orphan.exitValue()).isEqualTo(3);
-    } finally {
-      orphan.destroyForcibly();
+    try (ChildProcess orphan = stuckProcess().start()) {
+      orphan.closeInput();
+      assertThat(orphan.awaitExit()).isEqualTo(3);
     }
   }
 
@@ -227,21 +224,13 @@ final class SideBySideTest {
         .hasMessageContaining("./mvnw");
   }
 
-  private Forks forks(LiveProcesses processes) {
+  private Forks forks(ProcessGroup processes) {
     return new Forks(new ClassPaths(work), processes);
   }
 
-  private Process stuckProcess() throws IOException {
+  private Command stuckProcess() {
     ForkSpec spec = new ForkSpec(STUCK.className(), Map.of(), work, null, new ForkSpec.Count(1));
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                ForkMain.class.getName()));
-    command.addAll(spec.arguments());
-    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    return Command.java(ForkMain.class).with(spec.arguments());
   }
 
   private static List<ProcessHandle> descendants() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.benchmarks.kit.Load;
 import io.quorate.benchmarks.subjects.QuorateWal;
+import io.quorate.harness.ProcessGroup;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ final class TwoVersionsTest {
     Load load = Load.platform(1);
     Duration turn = Duration.ofMillis(20);
     SideBySide.Measured measured;
-    try (LiveProcesses processes = LiveProcesses.guarded()) {
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
       measured =
           new TwoVersions(
                   new Forks(new ClassPaths(work), processes),
@@ -49,7 +50,7 @@ final class TwoVersionsTest {
                   new TwoVersions.Place(work.resolve("others"), null),
                   new PrintStream(OutputStream.nullOutputStream()))
               .run(pairs, new Schedule(3, List.of(load), turn, turn, Duration.ofHours(1)));
-      assertThat(processes.count()).isZero();
+      assertThat(processes.running()).isZero();
     }
     assertThat(measured.failures()).containsOnlyKeys("Quorate log, other jars");
     assertThat(measured.failures().get("Quorate log, other jars")).contains("ClassFormatError");

@@ -3,11 +3,11 @@ package io.quorate.benchmarks.safety;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.benchmarks.run.ClassPaths;
-import io.quorate.benchmarks.run.LiveProcesses;
 import io.quorate.benchmarks.run.PostgresServer;
 import io.quorate.benchmarks.run.SubjectSpec;
 import io.quorate.benchmarks.safety.Finding.Verdict;
 import io.quorate.benchmarks.subjects.QuorateTransfers;
+import io.quorate.harness.ProcessGroup;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ final class SafetyRunTest {
 
   @Test
   void ours_comes_out_of_every_trap_and_a_careless_one_does_not() throws Exception {
-    try (LiveProcesses processes = LiveProcesses.guarded();
+    try (ProcessGroup processes = ProcessGroup.guarded();
         PostgresServer server = PostgresServer.start(work.resolve("postgres"))) {
       SafetyRun run =
           new SafetyRun(

@@ -1,13 +1,11 @@
 package io.quorate.demo.database;
 
 import io.quorate.demo.process.Lifeline;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import io.quorate.harness.Ports;
+import io.quorate.harness.Postgres;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 
 /**
@@ -15,38 +13,19 @@ import java.util.Map;
  * daemon and would outlive a parent that is killed; this process does not let it.
  */
 public final class PostgresMain {
-  private static final Duration START_MAX = Duration.ofSeconds(50);
-
   private PostgresMain() {}
 
   /**
-   * @param args the folder for the data, which need not exist, and the file for the server's log
+   * @param args the folder for the data and the server's log, which need not exist
    */
   public static void main(String[] args) throws IOException {
-    Path data = Path.of(args[0]);
-    Redirect log = Redirect.appendTo(Path.of(args[1]).toFile());
-    EmbeddedPostgres server =
-        EmbeddedPostgres.builder()
-            .setDataDirectory(data)
-            // The one who started us decides whether the data are kept.
-            .setCleanDataDirectory(false)
-            // The library turns both off, and a demo of durability without them would be a lie.
-            .setServerConfig("fsync", "on")
-            .setServerConfig("synchronous_commit", "on")
-            .setServerConfig("max_prepared_transactions", "64")
-            .setServerConfig("shared_buffers", "64MB")
-            .setPGStartupWait(START_MAX)
-            .setErrorRedirector(log)
-            .setOutputRedirector(log)
-            .start();
-    String postmaster = Files.readAllLines(data.resolve("postmaster.pid")).getFirst().strip();
-    Lifeline.ready(
-        System.out,
-        Map.of("url", server.getJdbcUrl("postgres", "postgres"), "postmaster", postmaster));
+    Postgres server =
+        Postgres.start(Path.of(args[0]), Ports.reserve(), Map.of("shared_buffers", "64MB"));
+    Lifeline.ready(System.out, Map.of("url", server.url(Postgres.USER)));
     Lifeline.endWithParent(() -> close(server));
   }
 
-  private static void close(EmbeddedPostgres server) {
+  private static void close(Postgres server) {
     try {
       server.close();
     } catch (IOException failed) {

@@ -1,16 +1,18 @@
 package io.quorate.demo.process;
 
+import io.quorate.harness.ChildProcess;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A child's side of the pipe to its parent. The child says one line when it serves; the parent says
  * nothing: the end of its silence, which even a killed parent cannot hide, ends the child.
  */
 public final class Lifeline {
-  static final String READY = "ready";
+  private static final String READY = "ready ";
 
   private Lifeline() {}
 
@@ -23,8 +25,17 @@ public final class Lifeline {
     out.println(
         facts.entrySet().stream()
             .map(fact -> fact.getKey() + '=' + fact.getValue())
-            .collect(Collectors.joining(" ", READY + ' ', "")));
+            .collect(Collectors.joining(" ", READY, "")));
     out.flush();
+  }
+
+  /** Waits, in the parent, until a child has called {@link #ready}, and returns its facts. */
+  public static Map<String, String> awaitReady(ChildProcess child)
+      throws IOException, InterruptedException {
+    return Stream.of(child.awaitReady(READY).split(" "))
+        .map(fact -> fact.split("=", 2))
+        .filter(fact -> fact.length == 2)
+        .collect(Collectors.toUnmodifiableMap(fact -> fact[0], fact -> fact[1]));
   }
 
   /**

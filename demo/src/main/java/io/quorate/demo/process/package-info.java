@@ -1,8 +1,6 @@
 /**
- * Processes of our own. A {@link io.quorate.demo.process.Household} starts {@link
- * io.quorate.demo.process.ChildProcess}es and leaves none behind; inside a child, {@link
- * io.quorate.demo.process.Lifeline} says when it is ready and ends it when the parent is gone,
- * however it went: the parent's end of the child's standard input closes with it.
+ * The demo's own processes. The {@link io.quorate.demo.process.Launcher} starts them; inside each,
+ * the {@link io.quorate.demo.process.Lifeline} reports readiness and ends it with its parent.
  */
 @NullMarked
 package io.quorate.demo.process;

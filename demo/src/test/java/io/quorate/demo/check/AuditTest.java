@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.demo.database.Department;
 import io.quorate.demo.wire.Placed;
 import io.quorate.demo.wire.StandingReply;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import io.quorate.harness.Postgres;
 import java.sql.SQLException;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,18 +20,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class AuditTest {
   private static final StandingReply AT_REST = StandingReply.getDefaultInstance();
 
-  private EmbeddedPostgres server;
   private SmallWorld world;
 
   @BeforeAll
   void start() throws Exception {
-    server = EmbeddedPostgres.builder().setServerConfig("max_prepared_transactions", "4").start();
-    world = SmallWorld.in(server.getJdbcUrl("postgres", "postgres"));
-  }
-
-  @AfterAll
-  void stop() throws Exception {
-    server.close();
+    world = SmallWorld.in(Postgres.shared().url(Postgres.USER));
   }
 
   @BeforeEach

@@ -1,10 +1,8 @@
 package io.quorate.raft.upgrade;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
-import java.io.BufferedReader;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +14,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The process of an {@link UpgradeNode}. Thread-safe. */
 final class NodeProcess implements AutoCloseable {
@@ -58,15 +55,18 @@ final class NodeProcess implements AutoCloseable {
   }
 
   private final Release release;
-  private final Process process;
-  private final OutputStream out;
   private final AtomicLong requests = new AtomicLong();
   private final Map<String, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
+  private final CompletableFuture<String> ready = expect(READY);
+  private final ChildProcess process;
 
-  private NodeProcess(Release release, Process process) {
+  private NodeProcess(Release release, Command command) throws IOException {
     this.release = release;
-    this.process = process;
-    out = process.getOutputStream();
+    process = command.start(this::deliver);
+    var unused =
+        process
+            .onOutputEnd()
+            .thenRun(() -> pending.values().forEach(asked -> asked.complete(ENDED)));
   }
 
   /**
@@ -76,25 +76,17 @@ final class NodeProcess implements AutoCloseable {
    * @param log where it logs
    */
   static NodeProcess start(Release release, Path log, List<String> arguments) throws IOException {
-    List<String> command =
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx160m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "--enable-native-access=ALL-UNNAMED",
-            "-Dslf4j.provider=" + ErrorLog.class.getName(),
-            "-cp",
-            release.classPath(),
-            UpgradeNode.class.getName());
-    Process process =
-        new ProcessBuilder(Stream.concat(command.stream(), arguments.stream()).toList())
-            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
-    NodeProcess started = new NodeProcess(release, process);
-    CompletableFuture<String> ready = started.expect(READY);
-    Thread.ofVirtual().start(started::listen);
-    if (!await(ready).equals("ready")) {
+    Command command =
+        Command.java(
+                release.classPath(),
+                UpgradeNode.class.getName(),
+                Command.SHORT_LIVED,
+                "-Xmx160m",
+                "-Dslf4j.provider=" + ErrorLog.class.getName())
+            .with(arguments)
+            .logTo(log);
+    NodeProcess started = new NodeProcess(release, command);
+    if (!await(started.ready).equals("ready")) {
       started.close();
       throw new IOException("a node of " + release + " did not start: see " + log);
     }
@@ -107,19 +99,12 @@ final class NodeProcess implements AutoCloseable {
     return answer;
   }
 
-  private void listen() {
-    try (BufferedReader in = process.inputReader(US_ASCII)) {
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        int space = line.indexOf(' ');
-        CompletableFuture<String> asked = pending.remove(line.substring(0, space));
-        if (asked != null) {
-          asked.complete(line.substring(space + 1));
-        }
-      }
-    } catch (IOException e) {
-      // The process was killed.
+  private void deliver(String line) {
+    int space = line.indexOf(' ');
+    CompletableFuture<String> asked = pending.remove(line.substring(0, space));
+    if (asked != null) {
+      asked.complete(line.substring(space + 1));
     }
-    pending.values().forEach(asked -> asked.complete(ENDED));
   }
 
   /** The classes with which it runs. */
@@ -131,12 +116,7 @@ final class NodeProcess implements AutoCloseable {
   String ask(String request) {
     String id = "" + requests.incrementAndGet();
     CompletableFuture<String> answer = expect(id);
-    try {
-      synchronized (out) {
-        out.write((id + " " + request + "\n").getBytes(US_ASCII));
-        out.flush();
-      }
-    } catch (IOException e) {
+    if (!process.send(id + " " + request)) {
       answer.complete(ENDED);
     }
     return await(answer);
@@ -175,6 +155,6 @@ final class NodeProcess implements AutoCloseable {
   /** Ends the process as a crash does; waits until it has ended. */
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    process.close();
   }
 }

@@ -2,17 +2,15 @@ package io.quorate.raft.upgrade;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.harness.Ports;
 import io.quorate.raft.core.Starts;
 import io.quorate.raft.storage.StoredStarts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.Collection;
@@ -44,23 +42,12 @@ final class UpgradeGroup implements AutoCloseable {
    */
   UpgradeGroup(Path directory, int nodes) throws IOException {
     this.directory = directory;
-    this.ports = freePorts(nodes);
+    this.ports =
+        freePorts(nodes);
   }
 
-  private static String freePorts(int count) throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
-    try {
-      for (int i = 0; i < count; i++) {
-        sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      }
-      return sockets.stream()
-          .map(socket -> "" + socket.getLocalPort())
-          .collect(Collectors.joining(","));
-    } finally {
-      for (ServerSocket each : sockets) {
-        each.close();
-      }
-    }
+  private static String freePorts(int count) {
+    return Ports.reserve(count).stream().map(String::valueOf).collect(Collectors.joining(","));
   }
 
   /** Looks again and again, since a process does not tell by itself. */

@@ -121,7 +121,8 @@ public final class SoakRegistry {
     return violations.isEmpty();
   }
 
-  private Worker startServers(Nodes nodes, Path directory) throws IOException {
+  private Worker startServers(Nodes nodes, Path directory)
+      throws IOException, InterruptedException {
     return Worker.start(
         Servers.class,
         directory.resolve("servers.log"),

@@ -2,11 +2,13 @@ package io.quorate.registrysoak;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
 import java.io.BufferedReader;
-import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,49 +19,30 @@ import java.util.TreeMap;
  * its input: so none outlives this process.
  */
 final class Worker implements AutoCloseable {
-  private final Process process;
-  private final BufferedReader answers;
-  private final BufferedWriter questions;
+  private static final String READY = "ready";
+  private static final String FIGURES = "figures ";
+  private static final Duration REPORT_MAX = Duration.ofMinutes(5);
 
-  private Worker(Process process) {
+  private final ChildProcess process;
+
+  private Worker(ChildProcess process) {
     this.process = process;
-    answers = process.inputReader(UTF_8);
-    questions = process.outputWriter(UTF_8);
   }
 
   /**
    * Starts one, and waits until it is ready.
    *
-   * @param log gets its errors
+   * @param log receives its output
    */
-  static Worker start(Class<?> main, Path log, Object... arguments) throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx768m",
-                "-Dslf4j.internal.verbosity=ERROR",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName()));
-    for (Object each : arguments) {
-      command.add(each.toString());
-    }
-    Worker worker =
-        new Worker(
-            new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start());
-    worker.answer();
-    return worker;
-  }
-
-  private String answer() throws IOException {
-    String line = answers.readLine();
-    if (line == null) {
-      throw new IOException("process " + process.pid() + " has ended");
-    }
-    return line;
+  static Worker start(Class<?> main, Path log, Object... arguments)
+      throws IOException, InterruptedException {
+    ChildProcess process =
+        Command.java(main, "-Xmx768m", "-Dslf4j.internal.verbosity=ERROR")
+            .with(arguments)
+            .logTo(log)
+            .start();
+    process.awaitReady(READY);
+    return new Worker(process);
   }
 
   /** Figures, by name. */
@@ -70,11 +53,14 @@ final class Worker implements AutoCloseable {
   }
 
   /** Asks for its figures. */
-  Report report() throws IOException {
-    questions.write("report\n");
-    questions.flush();
+  Report report() throws IOException, InterruptedException {
+    process.send("report");
+    String line =
+        process
+            .readLine(FIGURES, REPORT_MAX)
+            .orElseThrow(() -> new IOException("process " + process.pid() + " has not reported"));
     Map<String, Long> figures = new TreeMap<>();
-    for (String each : answer().split(" ")) {
+    for (String each : line.split(" ")) {
       String[] parts = each.split("=", 2);
       figures.put(parts[0], Long.parseLong(parts[1]));
     }
@@ -83,12 +69,12 @@ final class Worker implements AutoCloseable {
 
   /** The part of the process itself: prints figures when it is asked, until its input ends. */
   static void serve(Figures figures) throws IOException {
-    System.out.println("ready");
+    System.out.println(READY);
     BufferedReader questions = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     while (questions.readLine() != null) {
       List<String> words = new ArrayList<>();
       figures.now().forEach((name, value) -> words.add(name + "=" + value));
-      System.out.println(String.join(" ", words));
+      System.out.println(FIGURES + String.join(" ", words));
     }
     Runtime.getRuntime().halt(0);
   }
@@ -99,24 +85,15 @@ final class Worker implements AutoCloseable {
   }
 
   void kill() {
-    process.destroyForcibly();
-    process.onExit().join();
+    process.close();
   }
 
   void suspend() throws IOException {
-    signal(process.pid(), "STOP");
+    process.signal("STOP");
   }
 
   void resume() throws IOException {
-    signal(process.pid(), "CONT");
-  }
-
-  static void signal(long pid, String name) throws IOException {
-    int status =
-        new ProcessBuilder("kill", "-" + name, "" + pid).start().onExit().join().exitValue();
-    if (status != 0) {
-      throw new IOException("kill -%s %d: exit code %d".formatted(name, pid, status));
-    }
+    process.signal("CONT");
   }
 
   @Override

@@ -31,7 +31,7 @@ class ProcessesTest {
     return Nodes.start(etcd, members, directory.resolve("etcd"), List.of());
   }
 
-  private Worker holder(Nodes etcd) throws IOException {
+  private Worker holder(Nodes etcd) throws Exception {
     return Worker.start(Holder.class, directory.resolve("holder.log"), etcd.endpoints().getFirst());
   }
 
@@ -87,7 +87,7 @@ class ProcessesTest {
   }
 
   /** Waits until at least so many calls were answered, and returns how many. */
-  private static long awaitCalls(Worker servers, int count) throws IOException {
+  private static long awaitCalls(Worker servers, int count) throws Exception {
     long calls = 0;
     while (calls < count) {
       LockSupport.parkNanos(100_000_000);

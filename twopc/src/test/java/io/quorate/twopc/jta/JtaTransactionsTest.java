@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.harness.Postgres;
 import io.quorate.twopc.Participant;
-import io.quorate.twopc.Postgres;
 import io.quorate.twopc.Sql;
 import io.quorate.twopc.TwoPhaseCoordinator;
 import jakarta.transaction.InvalidTransactionException;
@@ -45,8 +45,8 @@ class JtaTransactionsTest {
 
   @BeforeEach
   void open() throws Exception {
-    Participant atA = Participant.postgres("a", Postgres.newDatabase());
-    Participant atB = Participant.postgres("b", Postgres.newDatabase());
+    Participant atA = Participant.postgres("a", Postgres.shared().newDatabase());
+    Participant atB = Participant.postgres("b", Postgres.shared().newDatabase());
     log = FileTransactionLog.open(directory);
     coordinator = TwoPhaseCoordinator.open(log, "jta", atA, atB);
     jta = JtaTransactions.of(coordinator);

@@ -3,10 +3,7 @@ package io.quorate.benchmarks.kit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -41,16 +38,5 @@ final class AwaitTest {
     assertThatThrownBy(() -> Await.until("leader", Duration.ofMinutes(1), Optional::empty))
         .isInstanceOf(InterruptedException.class);
     assertThat(Thread.interrupted()).isFalse();
-  }
-
-  @Test
-  void ports_differ_and_can_be_listened_on() throws Exception {
-    List<Integer> ports = LoopbackPorts.free(3);
-    assertThat(ports).hasSize(3).doesNotHaveDuplicates();
-    for (int port : ports) {
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        assertThat(socket.getLocalPort()).isEqualTo(port);
-      }
-    }
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.etcd.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,13 +10,14 @@ import io.quorate.etcd.Client;
 import io.quorate.etcd.api.AlarmRequest;
 import io.quorate.etcd.api.AlarmType;
 import io.quorate.etcd.api.SnapshotRequest;
+import io.quorate.harness.Command;
+import io.quorate.harness.Installed;
+import io.quorate.harness.Ports;
 import io.quorate.raft.operator.RaftOperator;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import io.quorate.testkit.tls.Certificates;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.BindException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -27,10 +27,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,9 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class EtcdProcessTest {
   private static final int NODES = 3;
-  private static final AtomicInteger PORTS =
-      new AtomicInteger(10_000 + (int) (ProcessHandle.current().pid() % 10_000));
-
   @TempDir private Path directory;
 
   /** For clients, for the other nodes, and for metrics of each node. */
@@ -56,22 +51,8 @@ class EtcdProcessTest {
   }
 
   @BeforeEach
-  void choosePorts() throws IOException {
-    ports = new int[3 * (NODES + 1)];
-    for (int i = 0; i < ports.length; i++) {
-      ports[i] = freePort();
-    }
-  }
-
-  /** One that the kernel gives to nobody by itself, so that it is still free when a node starts. */
-  private static int freePort() throws IOException {
-    while (true) {
-      try (ServerSocket socket = new ServerSocket(PORTS.getAndIncrement())) {
-        return socket.getLocalPort();
-      } catch (BindException taken) {
-        // The next one may be free.
-      }
-    }
+  void choosePorts() {
+    ports = IntStream.generate(Ports::reserve).limit(3 * (NODES + 1)).toArray();
   }
 
   private String peer(int node) {
@@ -243,25 +224,19 @@ class EtcdProcessTest {
     }
   }
 
-  /** The exit code and the output of an installed program; without it the test is skipped. */
-  private static String run(String... command) throws Exception {
-    Process process;
-    try {
-      process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    } catch (IOException missing) {
-      return Assumptions.abort(command[0] + " is not installed");
-    }
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    return process.waitFor() + " " + output;
+  /** Returns the exit code and the output of an installed program. */
+  private static String run(String program, Object... arguments) throws IOException {
+    Command.Result result = Installed.command(program, arguments).run();
+    return result.exitCode() + " " + result.output();
   }
 
-  private String etcdctl(int node, String words) throws Exception {
+  private String etcdctl(int node, String words) throws IOException {
     return run(
-        ("etcdctl --dial-timeout=30s --command-timeout=30s --endpoints=127.0.0.1:"
-                + ports[3 * node]
-                + " "
-                + words)
-            .split(" ", -1));
+        "etcdctl",
+        "--dial-timeout=30s",
+        "--command-timeout=30s",
+        "--endpoints=127.0.0.1:" + ports[3 * node],
+        List.of(words.split(" ", -1)));
   }
 
   private String id(int node) {

@@ -3,6 +3,8 @@ package io.quorate.etcd.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Installed;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -17,7 +19,7 @@ import java.util.regex.Pattern;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The installed Prometheus, with the alert rules of the manual. */
-record Prometheus(Process process, int port) implements AutoCloseable {
+record Prometheus(ChildProcess process, int port) implements AutoCloseable {
   static final Path RULES = Path.of("../../docs/operations/raft-alerts.yaml").toAbsolutePath();
   static final Path DASHBOARD = RULES.resolveSibling("raft-dashboard.json");
 
@@ -34,13 +36,12 @@ record Prometheus(Process process, int port) implements AutoCloseable {
             """
                 .formatted(RULES, String.join("', '", targets)));
     return new Prometheus(
-        new ProcessBuilder(
+        Installed.command(
                 "prometheus",
                 "--config.file=" + config,
                 "--storage.tsdb.path=" + directory.resolve("series"),
                 "--web.listen-address=127.0.0.1:" + port)
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("prometheus.log").toFile())
+            .redirectTo(directory.resolve("prometheus.log"))
             .start(),
         port);
   }
@@ -84,6 +85,6 @@ record Prometheus(Process process, int port) implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    process.close();
   }
 }

@@ -7,9 +7,10 @@ import io.grpc.ManagedChannelBuilder;
 import io.quorate.etcd.api.MaintenanceGrpc;
 import io.quorate.etcd.api.StatusRequest;
 import io.quorate.etcd.api.StatusResponse;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Ports;
+import io.quorate.harness.ProcessGroup;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 /** The nodes of one cluster, each a process. Not thread-safe, except for {@link #channel}. */
 public final class Nodes implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
-  private static final int PATIENCE_SECONDS = 30;
+  private static final int PATIENCE_SECONDS = 120;
   private static final long POLL_NANOS = 20_000_000;
 
   private final Program program;
@@ -28,7 +29,8 @@ public final class Nodes implements AutoCloseable {
   private final List<String> flags;
   private final List<Integer> clientPorts = new ArrayList<>();
   private final List<Integer> peerPorts = new ArrayList<>();
-  private final List<Process> processes = new CopyOnWriteArrayList<>();
+  private final ProcessGroup group = ProcessGroup.guarded();
+  private final List<ChildProcess> processes = new CopyOnWriteArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
 
   private Nodes(Program program, Path directory, List<String> flags) {
@@ -46,18 +48,8 @@ public final class Nodes implements AutoCloseable {
   public static Nodes start(Program program, int count, Path directory, List<String> flags)
       throws IOException {
     Nodes nodes = new Nodes(program, Files.createDirectories(directory), flags);
-    // No node outlives this process, unless that is killed with SIGKILL.
-    Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> nodes.processes.forEach(Process::destroyForcibly)));
-    List<ServerSocket> sockets = new ArrayList<>();
-    for (int i = 0; i < 2 * count; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      sockets.add(socket);
-      (i < count ? nodes.clientPorts : nodes.peerPorts).add(socket.getLocalPort());
-    }
-    for (ServerSocket each : sockets) {
-      each.close();
-    }
+    nodes.clientPorts.addAll(Ports.reserve(count));
+    nodes.peerPorts.addAll(Ports.reserve(count));
     for (int node = 0; node < count; node++) {
       nodes.processes.add(nodes.launch(node));
       nodes.channels.add(
@@ -78,25 +70,24 @@ public final class Nodes implements AutoCloseable {
     return "http://" + HOST + ":" + port;
   }
 
-  private Process launch(int node) throws IOException {
+  private ChildProcess launch(int node) throws IOException {
     List<String> cluster = new ArrayList<>();
     for (int each = 0; each < peerPorts.size(); each++) {
       cluster.add("n" + each + "=" + url(peerPorts.get(each)));
     }
-    List<String> command = new ArrayList<>(program.command());
-    command.add("--name=n" + node);
-    command.add("--data-dir=" + directory.resolve("n" + node));
-    command.add("--listen-client-urls=" + url(clientPorts.get(node)));
-    command.add("--advertise-client-urls=" + url(clientPorts.get(node)));
-    command.add("--listen-peer-urls=" + url(peerPorts.get(node)));
-    command.add("--initial-advertise-peer-urls=" + url(peerPorts.get(node)));
-    command.add("--initial-cluster=" + String.join(",", cluster));
-    command.addAll(flags);
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(
-            ProcessBuilder.Redirect.appendTo(directory.resolve("n" + node + ".log").toFile()))
-        .start();
+    return group.start(
+        program
+            .command()
+            .with(
+                "--name=n" + node,
+                "--data-dir=" + directory.resolve("n" + node),
+                "--listen-client-urls=" + url(clientPorts.get(node)),
+                "--advertise-client-urls=" + url(clientPorts.get(node)),
+                "--listen-peer-urls=" + url(peerPorts.get(node)),
+                "--initial-advertise-peer-urls=" + url(peerPorts.get(node)),
+                "--initial-cluster=" + String.join(",", cluster),
+                flags)
+            .redirectTo(directory.resolve("n" + node + ".log")));
   }
 
   /** How many there are. */
@@ -117,7 +108,7 @@ public final class Nodes implements AutoCloseable {
   /**
    * The node that leads.
    *
-   * @throws IOException if there is none after 30 s
+   * @throws IOException if there is none after two minutes
    */
   public int leader() throws IOException {
     long end = System.nanoTime() + SECONDS.toNanos(PATIENCE_SECONDS);
@@ -146,8 +137,7 @@ public final class Nodes implements AutoCloseable {
 
   /** Kills a node with SIGKILL. */
   public void kill(int node) {
-    processes.get(node).destroyForcibly();
-    await(processes.get(node));
+    processes.get(node).close();
   }
 
   /**
@@ -156,12 +146,7 @@ public final class Nodes implements AutoCloseable {
    * @param name such as STOP and CONT
    */
   public void signal(int node, String name) throws IOException {
-    long pid = processes.get(node).pid();
-    Process sent = new ProcessBuilder("kill", "-" + name, Long.toString(pid)).start();
-    int status = sent.onExit().join().exitValue();
-    if (status != 0) {
-      throw new IOException("kill -%s %d: exit code %d".formatted(name, pid, status));
-    }
+    processes.get(node).signal(name);
   }
 
   /** Starts a node again that was killed. */
@@ -169,18 +154,9 @@ public final class Nodes implements AutoCloseable {
     processes.set(node, launch(node));
   }
 
-  private static void await(Process process) {
-    try {
-      boolean unused = process.waitFor(PATIENCE_SECONDS, SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
   @Override
   public void close() {
     channels.forEach(ManagedChannel::shutdownNow);
-    processes.forEach(Process::destroyForcibly);
-    processes.forEach(Nodes::await);
+    group.close();
   }
 }

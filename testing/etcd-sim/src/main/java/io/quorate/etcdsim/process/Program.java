@@ -1,42 +1,23 @@
 package io.quorate.etcdsim.process;
 
 import io.quorate.etcd.process.EtcdProcess;
-import java.io.File;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.List;
+import io.quorate.harness.Command;
+import io.quorate.harness.Installed;
 import java.util.Optional;
 
-/**
- * A program that is an etcd node, and takes etcd's flags.
- *
- * @param command without the flags
- */
-public record Program(List<String> command) {
+/** An implementation of etcd that runs as a process and takes etcd's flags. */
+@FunctionalInterface
+public interface Program {
+  /** Returns a new command that starts it, without flags. */
+  Command command();
 
-  /** Ours, on this process's class path. */
-  public static Program quorate() {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    return new Program(
-        List.of(
-            java,
-            "-Dslf4j.internal.verbosity=ERROR",
-            "-cp",
-            System.getProperty("java.class.path"),
-            EtcdProcess.class.getName()));
+  /** Returns quorate-etcd, on this process's class path. */
+  static Program quorate() {
+    return () -> Command.java(EtcdProcess.class, "-Dslf4j.internal.verbosity=ERROR");
   }
 
-  /** The one that is installed here; empty if none is. */
-  public static Optional<Program> installed() {
-    return find("etcd").map(path -> new Program(List.of(path.toString())));
-  }
-
-  /** A program on the PATH. */
-  public static Optional<Path> find(String name) {
-    return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-        .map(folder -> Path.of(folder, name))
-        .filter(Files::isExecutable)
-        .findFirst();
+  /** Returns the etcd that is installed, if there is one. */
+  static Optional<Program> installed() {
+    return Installed.find("etcd").map(path -> () -> Command.of(path).withoutVariables("ETCD_"));
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.etcd.api.Event;
 import io.quorate.etcd.api.Event.EventType;
 import io.quorate.etcdsim.process.Nodes;
 import io.quorate.etcdsim.process.Program;
+import io.quorate.harness.Installed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ public final class SoakEtcd {
   }
 
   private boolean run(Path directory) throws Exception {
-    Optional<Path> etcdctl = Program.find("etcdctl");
+    Optional<Path> etcdctl = Installed.find("etcdctl");
     try (Nodes nodes = Nodes.start(Program.quorate(), NODES, directory, List.of());
         StubWatcher first = new StubWatcher(nodes, 0);
         StubWatcher second = new StubWatcher(nodes, 1);

@@ -1,11 +1,11 @@
 package io.quorate.etcdsim.soak;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.BufferedReader;
+import io.quorate.harness.Command;
+import io.quorate.harness.ProcessGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
@@ -15,46 +15,38 @@ import java.util.regex.Pattern;
 final class ToolWatcher implements AutoCloseable {
   private static final Pattern REVISION = Pattern.compile("\"mod_revision\":(\\d+)");
 
-  private final ProcessBuilder program;
+  private final Path etcdctl;
+  private final List<String> endpoints;
+  private final ProcessGroup processes = ProcessGroup.guarded();
   private final Queue<Long> revisions = new ConcurrentLinkedQueue<>();
   private volatile long last = 1;
-  private volatile boolean isOver;
-  private volatile Process process;
 
-  ToolWatcher(Path etcdctl, List<String> endpoints) throws IOException {
-    program =
-        new ProcessBuilder(
-                etcdctl.toString(),
-                "--endpoints=" + String.join(",", endpoints),
-                "watch",
-                "--prefix",
-                "-w=json",
-                "w/",
-                "--rev=2")
-            .redirectError(ProcessBuilder.Redirect.DISCARD);
-    program.environment().put("ETCDCTL_API", "3");
-    process = program.start();
-    Thread.ofPlatform().daemon().name("etcdctl").start(this::read);
+  ToolWatcher(Path etcdctl, List<String> endpoints) {
+    this.etcdctl = etcdctl;
+    this.endpoints = endpoints;
+    Thread.ofPlatform().daemon().name("etcdctl").start(this::watch);
   }
 
-  /** The tool ends when its node has no leader: then another one goes on from the next revision. */
-  private void read() {
-    while (!isOver) {
-      try (BufferedReader lines = process.inputReader(UTF_8)) {
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-          Matcher matcher = REVISION.matcher(line);
-          while (matcher.find()) {
-            last = Long.parseLong(matcher.group(1));
-            revisions.add(last);
-          }
-        }
-        program.command().set(program.command().size() - 1, "--rev=" + (last + 1));
-        process = program.start();
-      } catch (IOException ended) {
-        return; // What it has printed so far is compared.
+  /** etcdctl exits when its node has no leader; the next one resumes at the following revision. */
+  private void watch() {
+    try {
+      while (true) {
+        Command command =
+            Command.of(etcdctl, "--endpoints=" + String.join(",", endpoints))
+                .with("watch", "--prefix", "-w=json", "w/", "--rev=" + (last + 1))
+                .environment(Map.of("ETCDCTL_API", "3"));
+        processes.start(command, this::read).onOutputEnd().join();
       }
+    } catch (IOException | IllegalStateException closed) {
+      // What it has printed so far is compared.
     }
-    process.destroy();
+  }
+
+  private void read(String line) {
+    for (Matcher matcher = REVISION.matcher(line); matcher.find(); ) {
+      last = Long.parseLong(matcher.group(1));
+      revisions.add(last);
+    }
   }
 
   List<Long> revisions() {
@@ -63,7 +55,6 @@ final class ToolWatcher implements AutoCloseable {
 
   @Override
   public void close() {
-    isOver = true;
-    process.destroy();
+    processes.close();
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.etcdsim.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.Message;
 import io.quorate.etcd.api.CompactionRequest;
@@ -48,7 +47,7 @@ class DifferentialTest {
   @Test
   void etcd_gives_the_same_answers(@TempDir Path directory) throws IOException {
     Optional<Program> etcd = Program.installed();
-    assumeTrue(etcd.isPresent(), "no etcd on the PATH");
+    assertThat(etcd).as("etcd is installed").isPresent();
     long from = Long.getLong("from", 1);
     long end = from + Integer.getInteger("programs", PROGRAMS_OF_ONE_SERVER);
     Coverage coverage = new Coverage();

@@ -1,8 +1,6 @@
 package io.quorate.testkit.log;
 
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.quorate.harness.Postgres;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -14,46 +12,13 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** One real PostgreSQL for all tests of this JVM, durable as in production. */
+/** Named connections to the PostgreSQL server that all tests of this JVM share. */
 public final class PostgresServer {
   private static final AtomicInteger NAMES = new AtomicInteger();
   private static final ReentrantLock TERMINATING = new ReentrantLock();
   private static @Nullable Connection terminator;
 
   private PostgresServer() {}
-
-  /** Started by the first test that asks, stopped with the JVM. */
-  private static final class Holder {
-    static final EmbeddedPostgres SERVER = start();
-
-    private static EmbeddedPostgres start() {
-      try {
-        // The launcher turns both off unless told otherwise.
-        EmbeddedPostgres server =
-            EmbeddedPostgres.builder()
-                .setServerConfig("fsync", "on")
-                .setServerConfig("synchronous_commit", "on")
-                .setServerConfig("max_connections", "200")
-                // Tests provoke deadlocks.
-                .setServerConfig("deadlock_timeout", "50ms")
-                .start();
-        Runtime.getRuntime()
-            .addShutdownHook(
-                Thread.ofPlatform()
-                    .unstarted(
-                        () -> {
-                          try {
-                            server.close();
-                          } catch (IOException leftForTheSystem) {
-                            // The JVM ends; there is nobody to tell.
-                          }
-                        }));
-        return server;
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-  }
 
   /** A name no other test of this JVM uses. */
   public static String uniqueName(String prefix) {
@@ -62,9 +27,7 @@ public final class PostgresServer {
 
   /** Connections that carry {@code applicationName}, so that they can be found on the server. */
   public static PGSimpleDataSource dataSource(String applicationName) {
-    PGSimpleDataSource source = new PGSimpleDataSource();
-    source.setURL(Holder.SERVER.getJdbcUrl("postgres", "postgres"));
-    source.setUser("postgres");
+    PGSimpleDataSource source = Postgres.shared().dataSource();
     source.setApplicationName(applicationName);
     return source;
   }

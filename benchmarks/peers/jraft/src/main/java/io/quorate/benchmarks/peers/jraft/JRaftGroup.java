@@ -7,9 +7,9 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.quorate.benchmarks.kit.Await;
-import io.quorate.benchmarks.kit.LoopbackPorts;
 import io.quorate.benchmarks.kit.RaftSubject;
 import io.quorate.benchmarks.kit.SubjectContext;
+import io.quorate.harness.Ports;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +30,7 @@ public final class JRaftGroup implements RaftSubject {
   private final Node leader;
 
   public JRaftGroup(SubjectContext context) throws Exception {
-    List<PeerId> peers =
-        LoopbackPorts.free(NODES).stream().map(port -> new PeerId(HOST, port)).toList();
+    List<PeerId> peers = Ports.reserve(NODES).stream().map(port -> new PeerId(HOST, port)).toList();
     List<Node> nodes = new ArrayList<>();
     for (PeerId peer : peers) {
       Path directory =

@@ -1,9 +1,9 @@
 package io.quorate.benchmarks.peers.ratis;
 
 import io.quorate.benchmarks.kit.Await;
-import io.quorate.benchmarks.kit.LoopbackPorts;
 import io.quorate.benchmarks.kit.RaftSubject;
 import io.quorate.benchmarks.kit.SubjectContext;
+import io.quorate.harness.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public final class RatisGroup implements RaftSubject {
   private final AtomicLong calls = new AtomicLong();
 
   public RatisGroup(SubjectContext context) throws Exception {
-    List<Integer> ports = LoopbackPorts.free(NODES);
+    List<Integer> ports = Ports.reserve(NODES);
     List<RaftPeer> peers =
         ports.stream()
             .map(port -> RaftPeer.newBuilder().setId("n" + port).setAddress(HOST + port).build())

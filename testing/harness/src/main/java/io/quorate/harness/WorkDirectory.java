@@ -1,4 +1,4 @@
-package io.quorate.benchmarks.run;
+package io.quorate.harness;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Empty directories on the measured file system, removed after use. */
+/** Creates and deletes the directories that processes work in. */
 public final class WorkDirectory {
   private WorkDirectory() {}
 

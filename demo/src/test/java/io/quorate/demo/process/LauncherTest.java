@@ -3,6 +3,7 @@ package io.quorate.demo.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.harness.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-final class HouseholdTest {
+final class LauncherTest {
   @TempDir Path logs;
 
   /** A child that serves nothing. */
@@ -50,17 +51,18 @@ final class HouseholdTest {
     }
   }
 
-  private static Program idle() {
-    return new Program(Idle.class, List.of(), Map.of());
+  private static ChildProcess start(Launcher launcher, String name, Class<?> main)
+      throws IOException {
+    return launcher.start(name, main, List.of(), Map.of("CHARM", "a clover"));
   }
 
   @Test
-  void a_child_tells_its_facts_and_ends_with_a_last_word_when_the_household_closes()
+  void a_child_tells_its_facts_and_ends_with_a_last_word_when_the_launcher_closes()
       throws Exception {
     ChildProcess child;
-    try (Household household = new Household(logs)) {
-      child = household.start("idle", idle());
-      assertThat(child.awaitReady()).containsEntry("pid", Long.toString(child.pid()));
+    try (Launcher launcher = new Launcher(logs)) {
+      child = start(launcher, "idle", Idle.class);
+      assertThat(Lifeline.awaitReady(child)).containsEntry("pid", Long.toString(child.pid()));
       assertThat(child.isAlive()).isTrue();
     }
     assertThat(child.isAlive()).isFalse();
@@ -69,9 +71,9 @@ final class HouseholdTest {
 
   @Test
   void a_killed_child_has_no_last_word() throws Exception {
-    try (Household household = new Household(logs)) {
-      ChildProcess child = household.start("idle", idle());
-      child.awaitReady();
+    try (Launcher launcher = new Launcher(logs)) {
+      ChildProcess child = start(launcher, "idle", Idle.class);
+      Lifeline.awaitReady(child);
       child.kill();
       assertThat(child.isAlive()).isFalse();
     }
@@ -80,12 +82,11 @@ final class HouseholdTest {
 
   @Test
   void a_child_that_is_asked_to_end_does_so_in_good_order() throws Exception {
-    try (Household household = new Household(logs)) {
-      ChildProcess child =
-          household.start("polite", new Program(Polite.class, List.of(), Map.of()));
-      child.awaitReady();
+    try (Launcher launcher = new Launcher(logs)) {
+      ChildProcess child = start(launcher, "polite", Polite.class);
+      Lifeline.awaitReady(child);
       child.terminate();
-      assertThat(child.awaitEnd(Duration.ofMinutes(1))).isTrue();
+      assertThat(child.awaitExit(Duration.ofMinutes(1))).isTrue();
     }
     assertThat(logs.resolve("polite.log"))
         .content()
@@ -95,33 +96,34 @@ final class HouseholdTest {
 
   @Test
   void ctrl_c_at_the_terminal_does_not_reach_a_child() throws Exception {
-    // A shell that signals itself is dead or past it before its next word.
-    String signals = "kill -INT $$; kill -HUP $$; echo survived";
-    Process child = new ProcessBuilder(Program.deaf(List.of("/bin/sh", "-c", signals))).start();
-    assertThat(child.inputReader().readLine()).isEqualTo("survived");
-    assertThat(child.waitFor()).isZero();
-    assertThat(idle().command()).startsWith(Program.deaf(List.of()).toArray(String[]::new));
+    try (Launcher launcher = new Launcher(logs)) {
+      ChildProcess child = start(launcher, "idle", Idle.class);
+      Lifeline.awaitReady(child);
+      child.signal("INT");
+      child.signal("HUP");
+      child.closeInput();
+      assertThat(child.awaitExit()).isZero();
+    }
+    assertThat(logs.resolve("idle.log")).content().contains("a last word");
   }
 
   @Test
   void a_child_that_cannot_start_is_reported_with_its_log() throws Exception {
-    try (Household household = new Household(logs)) {
-      ChildProcess child =
-          household.start(
-              "broken", new Program(Broken.class, List.of(), Map.of("CHARM", "a clover")));
-      assertThatThrownBy(child::awaitReady)
+    try (Launcher launcher = new Launcher(logs)) {
+      ChildProcess child = start(launcher, "broken", Broken.class);
+      assertThatThrownBy(() -> Lifeline.awaitReady(child))
           .isInstanceOf(IOException.class)
-          .hasMessage("broken ended before it was ready; see " + logs.resolve("broken.log"));
+          .hasMessage("broken exited before it was ready; see " + logs.resolve("broken.log"));
     }
     assertThat(Files.readString(logs.resolve("broken.log"))).contains("no luck with a clover");
   }
 
   @Test
-  void a_closed_household_starts_nothing() {
-    Household household = new Household(logs);
-    household.close();
-    assertThatThrownBy(() -> household.start("late", idle()))
+  void a_closed_launcher_starts_nothing() {
+    Launcher launcher = new Launcher(logs);
+    launcher.close();
+    assertThatThrownBy(() -> start(launcher, "late", Idle.class))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("late");
+        .hasMessageContaining("closed");
   }
 }

@@ -1,0 +1,62 @@
+package io.quorate.demo.process;
+
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
+import io.quorate.harness.ProcessGroup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Starts the demo's JVMs, each with a log of its own. Closing it leaves none behind; if this JVM is
+ * killed instead, each ends by its {@link Lifeline}. Thread-safe.
+ */
+public final class Launcher implements AutoCloseable {
+  /** A database makes a checkpoint before it exits. */
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
+  /** Seven JVMs share the machine. */
+  private static final List<String> OPTIONS =
+      List.of(
+          "-Xmx128m",
+          "-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider",
+          "-Dorg.slf4j.simpleLogger.showDateTime=true",
+          "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS");
+
+  private final ProcessGroup processes = ProcessGroup.withGrace(GRACE);
+  private final Path logs;
+
+  /**
+   * @param logs an existing folder for the log files
+   */
+  public Launcher(Path logs) {
+    this.logs = logs;
+  }
+
+  /**
+   * Starts a main class, and does not wait until it is ready.
+   *
+   * @param name of the process and its log
+   * @param environment values that must not be visible in a process list, such as passwords
+   * @throws IllegalStateException if this is closed
+   */
+  public ChildProcess start(
+      String name, Class<?> main, List<String> arguments, Map<String, String> environment)
+      throws IOException {
+    return processes.start(
+        Command.java(main, Command.SHORT_LIVED, OPTIONS)
+            .with(arguments)
+            .named(name)
+            .environment(environment)
+            .logTo(logs.resolve(name + ".log"))
+            .ignoringTerminalSignals());
+  }
+
+  /** Stops all processes, the first one last, and waits until they have exited. Idempotent. */
+  @Override
+  public void close() {
+    processes.close();
+  }
+}
