@@ -45,6 +45,7 @@
     <module>testing/registry-soak</module>
     <module>testing/testkit-tests</module>
     <module>demo</module>
+    <module>tools/cli</module>
     <module>benchmarks/kit</module>
     <module>benchmarks/greeting</module>
     <module>benchmarks</module>
@@ -786,7 +787,7 @@
 
   <profiles>
     <profile>
-      <!-- What ./quorate runs a module with: target/classes and target/classpath.txt. -->
+      <!-- What ./quorate runs a module with: its jar and target/classpath.txt. -->
       <id>launcher</id>
       <build>
         <plugins>

@@ -142,6 +142,10 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-harness</artifactId>
     </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -86,6 +86,10 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-harness</artifactId>
     </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

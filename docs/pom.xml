@@ -148,7 +148,7 @@
         </dependency>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-demo</artifactId>
+          <artifactId>quorate-cli</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>

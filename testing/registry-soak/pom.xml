@@ -53,5 +53,9 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-harness</artifactId>
     </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -56,7 +56,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Bench {
   private static final int EXIT_FAILED = 1;
-  private static final int EXIT_USAGE = 2;
 
   private static final int ROUNDS = 5;
   private static final int KILLS = 20;
@@ -81,8 +80,7 @@ public final class Bench {
     try {
       command = CommandLine.parse(List.of(arguments));
     } catch (IllegalArgumentException wrong) {
-      System.err.println(wrong.getMessage());
-      System.exit(EXIT_USAGE);
+      System.exit(CommandLine.USAGE.reject(wrong, System.err));
       return;
     }
     boolean complete = new Bench(home(), System.out, System.err).carryOut(command);
@@ -98,7 +96,7 @@ public final class Bench {
   private boolean carryOut(CommandLine command) throws Exception {
     return switch (command) {
       case CommandLine.Help() -> {
-        out.print(CommandLine.help());
+        out.print(CommandLine.USAGE.help());
         yield true;
       }
       case CommandLine.Pages() -> {

@@ -1,15 +1,12 @@
 package io.quorate.benchmarks;
 
-import static java.util.Objects.requireNonNull;
-
 import io.quorate.benchmarks.discovery.DiscoveryReport;
 import io.quorate.benchmarks.jmh.JmhRuns;
 import io.quorate.benchmarks.overload.TroubleReport;
 import io.quorate.benchmarks.run.Benchmark;
+import io.quorate.core.internal.cli.Usage;
+import io.quorate.harness.Picocli;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,11 +16,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** What the arguments ask for. */
 sealed interface CommandLine {
-  /** Beside this class. */
-  String HELP = "help.txt";
+  /** The help text, and the form of error messages. */
+  Usage USAGE = new Usage("bench");
 
   /** Ends an argument with a number: {@code --minutes=20}. */
   String MINUTES = "--minutes=";
@@ -36,6 +35,26 @@ sealed interface CommandLine {
 
   /** Draws what happened. */
   String PICTURES = "--pictures";
+
+  /** The arguments, before their combination is checked. */
+  final class Flags {
+    @Parameters List<String> names = new ArrayList<>();
+
+    @Option(names = "--quick")
+    boolean quick;
+
+    @Option(names = COUNT_FORCES)
+    boolean countForces;
+
+    @Option(names = PICTURES)
+    boolean pictures;
+
+    @Option(names = "--minutes")
+    @Nullable Long minutes;
+
+    @Option(names = "--against")
+    List<String> against = new ArrayList<>();
+  }
 
   /** Show what there is. */
   record Help() implements CommandLine {}
@@ -125,52 +144,30 @@ sealed interface CommandLine {
    * @throws IllegalArgumentException saying which argument is wrong and what is expected
    */
   static CommandLine parse(List<String> arguments) {
-    List<String> against = arguments.stream().filter(each -> each.startsWith(AGAINST)).toList();
-    if (against.isEmpty()) {
-      return parseOthers(arguments);
+    if (arguments.isEmpty() || Stream.of("--help", "-h", "help").anyMatch(arguments::contains)) {
+      return new Help();
     }
-    if (against.size() > 1 || arguments.stream().anyMatch(each -> each.startsWith(MINUTES))) {
+    Flags flags = Picocli.parse(new Flags(), arguments);
+    if (flags.against.isEmpty()) {
+      return parseOthers(flags, arguments);
+    }
+    if (flags.against.size() > 1 || flags.minutes != null) {
       throw new IllegalArgumentException(
           "arguments: " + arguments + " (expected: --against once, and without --minutes)");
     }
-    CommandLine others =
-        parseOthers(arguments.stream().filter(each -> !against.contains(each)).toList());
-    return others instanceof Order order
-        ? Against.of(order, against.getFirst().substring(AGAINST.length()))
-        : others;
+    CommandLine others = parseOthers(flags, arguments);
+    return others instanceof Order order ? Against.of(order, flags.against.getFirst()) : others;
   }
 
-  private static CommandLine parseOthers(List<String> arguments) {
-    List<String> names = new ArrayList<>();
-    boolean quick = false;
-    boolean countForces = false;
-    boolean pictures = false;
-    @Nullable Duration budget = null;
-    for (String argument : arguments) {
-      switch (argument) {
-        case "--help", "-h", "help" -> {
-          return new Help();
-        }
-        case "--quick" -> quick = true;
-        case COUNT_FORCES -> countForces = true;
-        case PICTURES -> pictures = true;
-        default -> {
-          if (argument.startsWith(MINUTES)) {
-            budget = minutes(argument.substring(MINUTES.length()));
-          } else if (argument.startsWith("-")) {
-            throw new IllegalArgumentException(
-                argument
-                    + ": unknown (expected: --quick, --minutes=N, --against=DIR, --count-forces or"
-                    + " --help)");
-          } else {
-            names.add(argument);
-          }
-        }
-      }
-    }
-    if (arguments.isEmpty()) {
-      return new Help();
-    }
+  private static CommandLine parseOthers(Flags flags, List<String> arguments) {
+    List<String> names = flags.names;
+    boolean quick = flags.quick;
+    boolean countForces = flags.countForces;
+    boolean pictures = flags.pictures;
+    @Nullable Duration budget =
+        flags.minutes == null
+            ? null
+            : Duration.ofMinutes(Picocli.within("--minutes", flags.minutes, 1, 9999));
     if (names.isEmpty()) {
       throw unknown("nothing");
     }
@@ -245,23 +242,6 @@ sealed interface CommandLine {
   private static IllegalArgumentException unknown(String name) {
     return new IllegalArgumentException(
         "%s: no such benchmark (expected: one of %s)".formatted(name, String.join(", ", names())));
-  }
-
-  private static Duration minutes(String number) {
-    if (!number.matches("[1-9][0-9]{0,3}")) {
-      throw new IllegalArgumentException(
-          "%s%s (expected: a number from 1 to 9999)".formatted(MINUTES, number));
-    }
-    return Duration.ofMinutes(Integer.parseInt(number));
-  }
-
-  /** The text for {@link Help}: a file, which the launcher prints without a JVM. */
-  static String help() {
-    try (InputStream file = requireNonNull(CommandLine.class.getResourceAsStream(HELP), HELP)) {
-      return new String(file.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /** All names that may follow {@code bench}. */

@@ -11,6 +11,7 @@ import io.quorate.benchmarks.overload.TroubleReport;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.Schedule;
 import io.quorate.benchmarks.run.SubjectSpec;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -25,13 +26,22 @@ final class CatalogTest {
   void every_subject_is_a_class_that_its_fork_can_open() throws ReflectiveOperationException {
     for (Benchmark benchmark : Catalog.all()) {
       for (SubjectSpec subject : benchmark.subjects()) {
-        // Not initialized: a peer's dependencies are not on this class path.
+        if (subject.home() instanceof SubjectSpec.Peer(String module)) {
+          // Peers are not built by default; the long tests open each of them.
+          assertThat(
+                  Path.of(
+                      "peers",
+                      module,
+                      "src/main/java",
+                      subject.className().replace('.', '/') + ".java"))
+              .content()
+              .containsPattern("(implements|extends) \\w*Subject");
+          continue;
+        }
         Class<?> found =
             Class.forName(subject.className(), false, CatalogTest.class.getClassLoader());
         assertThat(Subject.class).isAssignableFrom(found);
-        if (subject.home() instanceof SubjectSpec.Ours) {
-          assertThat(found.getConstructor(SubjectContext.class)).isNotNull();
-        }
+        assertThat(found.getConstructor(SubjectContext.class)).isNotNull();
       }
     }
   }
@@ -79,7 +89,7 @@ final class CatalogTest {
     assertThat(parse("saga")).isEqualTo(new CommandLine.Compare(saga, false, saga.full().budget()));
     assertThat(parse("--quick", "SAGA"))
         .isEqualTo(new CommandLine.Compare(saga, true, saga.quick().budget()));
-    assertThat(parse("saga", "--minutes=7"))
+    assertThat(parse("saga", "--minutes", "7"))
         .isEqualTo(new CommandLine.Compare(saga, false, Duration.ofMinutes(7)));
     assertThat(parse("saga", "--count-forces")).isEqualTo(new CommandLine.CountForces(saga));
     assertThat(parse("pages")).isEqualTo(new CommandLine.Pages());
@@ -109,7 +119,7 @@ final class CatalogTest {
           --quick            | nothing: no such benchmark (expected: one of saga, wal, raft, etcd, gateway, tx, registry, resilience, txsafety, txfailover, jmh, pages)
           saga wal           | arguments: [saga, wal] (expected: at most 1)
           jmh a b            | arguments: [jmh, a, b] (expected: at most 2)
-          saga --fast        | --fast: unknown (expected: --quick, --minutes=N, --against=DIR, --count-forces or --help)
+          saga --fast        | --fast: unknown option
           raft --against=.   | --against=. (expected: with one of saga, tx, wal)
           tx --against=.     | --against=. (expected: a folder with quorate-*.jar)
           tx --against=none  | --against=none (expected: a folder with quorate-*.jar)
@@ -117,7 +127,7 @@ final class CatalogTest {
           jmh --minutes=5    | --minutes=5: without rounds to limit (expected: with a benchmark alone)
           tx --count-forces --minutes=5 | --minutes=5: without rounds to limit (expected: with a benchmark alone)
           pages --quick      | pages: with arguments (expected: none)
-          saga --minutes=0   | --minutes=0 (expected: a number from 1 to 9999)
+          saga --minutes=0   | --minutes: 0 (expected: a whole number, 1..9999)
           registry --count-forces | --count-forces: with registry (expected: a benchmark of throughput)
           registry --minutes=5 | --minutes=5: without rounds to limit (expected: with a benchmark alone)
           saga --pictures    | --pictures: with [saga] (expected: resilience)
@@ -141,13 +151,13 @@ final class CatalogTest {
     all.append(described(DiscoveryReport.NAME, DiscoveryReport.TITLE, Contenders.subjects()));
     all.append("\nsubjects of resilience\n");
     TroubleReport.subjects().forEach(each -> all.append("  ").append(each).append('\n'));
-    assertThat(CommandLine.help()).endsWith(all);
+    assertThat(CommandLine.USAGE.help()).endsWith(all);
     assertThat(CommandLine.names())
-        .allSatisfy(name -> assertThat(CommandLine.help()).contains("\n  " + name + "  "));
+        .allSatisfy(name -> assertThat(CommandLine.USAGE.help()).contains("\n  " + name + "  "));
   }
 
   private static String described(String name, String title, List<SubjectSpec> subjects) {
-    assertThat(CommandLine.help()).contains("\n  %-11s  %s\n".formatted(name, title));
+    assertThat(CommandLine.USAGE.help()).contains("\n  %-11s  %s\n".formatted(name, title));
     return subjects.stream()
         .map(each -> "  " + each.name() + "\n")
         .collect(Collectors.joining("", "\nsubjects of " + name + "\n", ""));

@@ -1,5 +1,6 @@
 package io.quorate.demo;
 
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.time.Ticker;
 import io.quorate.demo.database.Databases;
 import io.quorate.demo.process.Launcher;
@@ -12,6 +13,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class Demo {
   private static final int HELD = 0;
   private static final int BROKEN = 1;
-  private static final int WRONG_USE = 2;
 
   private final Options options;
   private final Screen screen;
@@ -41,16 +42,15 @@ public final class Demo {
   }
 
   public static void main(String[] args) throws IOException {
+    Usage usage = new Usage("demo");
+    if (usage.printHelpIfAsked(List.of(args), System.out)) {
+      return;
+    }
     Options options;
     try {
       options = Options.parse(args, RandomGenerator.getDefault().nextInt(1, 1_000_000));
-    } catch (Options.Wrong wrong) {
-      System.err.println("quorate demo: " + wrong.getMessage());
-      System.exit(WRONG_USE);
-      return;
-    }
-    if (options.help()) {
-      System.out.print(Options.usage());
+    } catch (IllegalArgumentException wrong) {
+      System.exit(usage.reject(wrong, System.err));
       return;
     }
     // One channel needs no native transport, and newer JVMs warn where a library loads one.

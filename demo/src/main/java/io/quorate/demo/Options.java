@@ -1,22 +1,16 @@
 package io.quorate.demo;
 
-import static java.util.Objects.requireNonNull;
-
 import io.quorate.demo.database.Databases;
 import io.quorate.demo.load.Victim;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Iterator;
+import io.quorate.harness.Picocli;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /**
- * What the command line asks for.
+ * The options of the demo.
  *
  * @param orders how many orders, {@value #ORDERS_MIN} to {@value #ORDERS_MAX}
  * @param seed decides the orders and the moments of the kills
@@ -24,7 +18,6 @@ import java.util.Optional;
  * @param jdbcUrl a PostgreSQL server to use instead of an own one
  * @param headless plain lines, whatever the output is
  * @param keep leave the data in place
- * @param help only say what could be asked for
  */
 record Options(
     int orders,
@@ -32,28 +25,39 @@ record Options(
     List<Victim> kills,
     Optional<String> jdbcUrl,
     boolean headless,
-    boolean keep,
-    boolean help) {
+    boolean keep) {
 
   static final int ORDERS_MIN = 1;
   static final int ORDERS_MAX = 100_000;
 
-  /** The text for {@code --help}: a file, which the launcher prints without a JVM. */
-  static String usage() {
-    String name = "help.txt";
-    try (InputStream file = requireNonNull(Options.class.getResourceAsStream(name), name)) {
-      return new String(file.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  private static final class Flags {
+    @Option(names = "--orders")
+    long orders = 3_000;
+
+    @Option(names = "--seed")
+    @Nullable Long seed;
+
+    @Option(names = "--jdbc-url")
+    @Nullable String jdbcUrl;
+
+    @Option(names = "--headless")
+    boolean headless;
+
+    @Option(names = "--keep")
+    boolean keep;
+
+    List<String> kills = List.of("order", "payment");
+
+    @Option(names = "--kill")
+    void kill(String names) {
+      kills = List.of(names.split(",", -1));
     }
-  }
 
-  /** An argument that does not fit; the message names it and says what is expected. */
-  static final class Wrong extends Exception {
-    private static final long serialVersionUID = 1;
-
-    private Wrong(String message) {
-      super(message);
+    @Option(names = "--no-kill")
+    void noKill(boolean isOn) {
+      if (isOn) {
+        kills = List.of();
+      }
     }
   }
 
@@ -64,75 +68,34 @@ record Options(
   /**
    * Reads the command line.
    *
-   * @param newSeed the seed where none is asked for
+   * @param newSeed the seed where none is given
+   * @throws IllegalArgumentException naming the option that is wrong, and the rule
    */
-  static Options parse(String[] args, long newSeed) throws Wrong {
-    int orders = 3_000;
-    long seed = newSeed;
-    List<Victim> kills = List.of(Victim.ORDER, Victim.PAYMENT);
-    Optional<String> jdbcUrl = Optional.empty();
-    boolean headless = false;
-    boolean keep = false;
-    boolean help = false;
-    Iterator<String> words = Arrays.asList(args).iterator();
-    while (words.hasNext()) {
-      String option = words.next();
-      switch (option) {
-        case "--orders" -> orders = (int) number(option, words, ORDERS_MIN, ORDERS_MAX);
-        case "--seed" -> seed = number(option, words, Long.MIN_VALUE, Long.MAX_VALUE);
-        case "--kill" -> kills = victims(value(option, words));
-        case "--no-kill" -> kills = List.of();
-        case "--jdbc-url" -> jdbcUrl = Optional.of(url(value(option, words)));
-        case "--headless" -> headless = true;
-        case "--keep" -> keep = true;
-        case "--help", "-h" -> help = true;
-        default -> throw new Wrong(option + ": unknown (expected: an option of --help)");
+  static Options parse(String[] args, long newSeed) {
+    Flags flags = Picocli.parse(new Flags(), List.of(args));
+    return new Options(
+        (int) Picocli.within("--orders", flags.orders, ORDERS_MIN, ORDERS_MAX),
+        flags.seed == null ? newSeed : flags.seed,
+        flags.kills.stream().map(Options::victim).toList(),
+        Optional.ofNullable(flags.jdbcUrl).map(Options::url),
+        flags.headless,
+        flags.keep);
+  }
+
+  private static Victim victim(String name) {
+    for (Victim victim : Victim.values()) {
+      if (victim.lowerName().equals(name.toLowerCase(Locale.ROOT))) {
+        return victim;
       }
     }
-    return new Options(orders, seed, kills, jdbcUrl, headless, keep, help);
+    throw new IllegalArgumentException(
+        "--kill: \"%s\" (expected: order, stock, payment or shipping, separated by commas)"
+            .formatted(name));
   }
 
-  private static String value(String option, Iterator<String> words) throws Wrong {
-    if (!words.hasNext()) {
-      throw new Wrong(option + ": nothing follows (expected: a value)");
-    }
-    return words.next();
-  }
-
-  private static long number(String option, Iterator<String> words, long min, long max)
-      throws Wrong {
-    String value = value(option, words);
-    try {
-      long number = Long.parseLong(value);
-      if (number >= min && number <= max) {
-        return number;
-      }
-    } catch (NumberFormatException none) {
-      // Said below, as for one out of bounds.
-    }
-    throw new Wrong("%s: %s (expected: a whole number, %d..%d)".formatted(option, value, min, max));
-  }
-
-  private static List<Victim> victims(String value) throws Wrong {
-    List<Victim> victims = new ArrayList<>();
-    for (String name : value.split(",", -1)) {
-      victims.add(
-          Arrays.stream(Victim.values())
-              .filter(victim -> victim.lowerName().equals(name.toLowerCase(Locale.ROOT)))
-              .findAny()
-              .orElseThrow(
-                  () ->
-                      new Wrong(
-                          "--kill: \"%s\" (expected: order, stock, payment or shipping, with"
-                                  .formatted(name)
-                              + " commas between)")));
-    }
-    return victims;
-  }
-
-  private static String url(String value) throws Wrong {
+  private static String url(String value) {
     if (!Databases.isSupported(value)) {
-      throw new Wrong(
+      throw new IllegalArgumentException(
           "--jdbc-url: %s (expected: jdbc:postgresql://host[:port]/database?user=…&password=…)"
               .formatted(value.replaceAll("\\?.*", "?…")));
     }

@@ -130,7 +130,9 @@ final class DemoTest {
     try (Launched demo = Launched.demo(root, "--orders", "none")) {
       assertThat(demo.awaitEnd()).isEqualTo(2);
       assertThat(demo.output())
-          .isEqualTo("quorate demo: --orders: none (expected: a whole number, 1..100000)");
+          .isEqualTo(
+              "quorate demo: --orders: none (expected: a whole number); usage: quorate demo"
+                  + " --help");
     }
   }
 

@@ -3,6 +3,7 @@ package io.quorate.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.demo.load.Victim;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class OptionsTest {
 
-  private static Options parse(String... args) throws Options.Wrong {
+  private static Options parse(String... args) {
     return Options.parse(args, 42);
   }
 
@@ -21,13 +22,7 @@ final class OptionsTest {
     assertThat(parse())
         .isEqualTo(
             new Options(
-                3_000,
-                42,
-                List.of(Victim.ORDER, Victim.PAYMENT),
-                Optional.empty(),
-                false,
-                false,
-                false));
+                3_000, 42, List.of(Victim.ORDER, Victim.PAYMENT), Optional.empty(), false, false));
   }
 
   @Test
@@ -52,10 +47,9 @@ final class OptionsTest {
                 List.of(Victim.STOCK, Victim.ORDER, Victim.STOCK),
                 Optional.of(url),
                 true,
-                true,
-                false));
+                true));
     assertThat(parse("--no-kill").kills()).isEmpty();
-    assertThat(parse("--help").help()).isTrue();
+    assertThat(parse("--no-kill", "--kill=stock").kills()).containsExactly(Victim.STOCK);
   }
 
   @ParameterizedTest
@@ -63,11 +57,11 @@ final class OptionsTest {
       delimiter = '|',
       textBlock =
           """
-          --order                      | --order: unknown
-          --orders                     | --orders: nothing follows
+          --order                      | --order: unknown option
+          --orders                     | --orders: missing (expected: a value)
           --orders 0                   | --orders: 0 (expected: a whole number, 1..100000)
           --orders 100001              | --orders: 100001
-          --orders many                | --orders: many
+          --orders many                | --orders: many (expected: a whole number)
           --seed 1.5                   | --seed: 1.5
           --kill nobody                | --kill: "nobody"
           --kill order,                | --kill: ""
@@ -76,14 +70,14 @@ final class OptionsTest {
           """)
   void a_wrong_option_is_named_with_its_rule(String line, String message) {
     assertThatThrownBy(() -> parse(line.split(" ")))
-        .isInstanceOf(Options.Wrong.class)
+        .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith(message)
-        .hasMessageContaining("(expected: ");
+        .hasMessageMatching(".*(unknown option|\\(expected: .*)");
   }
 
   @Test
   void help_is_a_file_that_the_launcher_finds() {
-    assertThat(Options.usage()).startsWith("usage: ./quorate demo").endsWith("arguments.\n");
+    assertThat(new Usage("demo").help()).startsWith("usage: quorate demo").endsWith("arguments.\n");
   }
 
   @Test

@@ -15,15 +15,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Commands on pages can be given as they stand there. What exists is read from the launcher's help
+ * Commands on pages can be given as they stand there. What exists is read from the commands' help
  * texts, the poms and the sources.
  */
 final class CommandRules {
   private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"[^\"]*\"|[^\\s'\"])+");
-  private static final Pattern HELP =
-      Pattern.compile(
-          "^    (\\w+)\\) cat <<'EOF' ;;\\n(.*?)^EOF", Pattern.MULTILINE | Pattern.DOTALL);
-  private static final Pattern HELP_FILE = Pattern.compile("(?m)^(\\w+)_help=\\$root/(\\S+)$");
+  private static final Pattern HELP_FILE = Pattern.compile(".*/META-INF/quorate/help/(\\w+)\\.txt");
   private static final Pattern COMMAND = Pattern.compile("(?m)^  ([a-z]+) .*  \\S");
   private static final Pattern PROPERTY = Pattern.compile("-D(quorate\\.[\\w.]+).*");
   private static final Set<String> SHELLS = Set.of("sh", "console", INLINE);
@@ -39,13 +36,16 @@ final class CommandRules {
     texts = all.stream().collect(Collectors.toMap(Text::name, Text::text));
     poms = joined(all, "pom.xml");
     sources = joined(all, ".java");
-    String launcher = texts.getOrDefault("quorate", "");
-    COMMAND.matcher(launcher).results().forEach(line -> helps.put(line.group(1), line.group()));
-    HELP.matcher(launcher).results().forEach(help -> helps.put(help.group(1), help.group(2)));
-    HELP_FILE
-        .matcher(launcher)
+    for (Text text : all) {
+      Matcher file = HELP_FILE.matcher(text.name());
+      if (file.matches()) {
+        helps.put(file.group(1), text.text());
+      }
+    }
+    COMMAND
+        .matcher(helps.getOrDefault("quorate", ""))
         .results()
-        .forEach(file -> helps.put(file.group(1), texts.getOrDefault(file.group(2), "")));
+        .forEach(line -> helps.putIfAbsent(line.group(1), line.group()));
   }
 
   /** The names of the mistakes that {@code .ci/drill} makes. */
@@ -97,7 +97,7 @@ final class CommandRules {
     List<String> wrong = new ArrayList<>();
     String first = words.getFirst();
     List<String> rest = words.subList(1, words.size());
-    if (first.equals("./quorate") && !rest.isEmpty()) {
+    if (first.matches("(\\./|bin/)quorate") && !rest.isEmpty()) {
       launcher(rest, wrong);
     } else if (first.equals("./mvnw")) {
       maven(rest, wrong);
@@ -171,7 +171,9 @@ final class CommandRules {
       }
     }
     for (String word : words) {
-      if (word.startsWith("-P") && !poms.contains("<id>" + word.substring(2) + "</id>")) {
+      if (word.startsWith("-P")
+          && !Stream.of(word.substring(2).split(","))
+              .allMatch(id -> poms.contains("<id>" + id + "</id>"))) {
         wrong.add("no profile " + word.substring(2));
       } else if (word.startsWith("-Dtest=")) {
         String test = word.substring("-Dtest=".length()).replace("'", "").replaceFirst("#.*", "");

@@ -1,8 +1,12 @@
 package io.quorate.raft;
 
+import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.Usage;
+import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.storage.StoredReplica;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Command line tool that declares that a node's directory may lack votes or entries that the node
@@ -13,12 +17,10 @@ import java.nio.file.Path;
  * lost DIRECTORY --group N
  * }</pre>
  *
- * <p>The node then neither votes nor campaigns until the leader has taken it in again. If a
- * majority of the voters has lost data, there is no leader: see {@link RecoverTool}.
+ * <p>The node then neither votes nor campaigns until the leader has readmitted it. If a majority of
+ * the voters has lost data, there is no leader: see {@link RecoverTool}.
  */
 public final class LostDataTool {
-  private static final String USAGE = "usage: lost DIRECTORY --group N";
-
   private LostDataTool() {}
 
   /** Exits with 0 if it is declared, 1 if the directory cannot be used, 2 for wrong usage. */
@@ -27,19 +29,21 @@ public final class LostDataTool {
   }
 
   static int run(String[] arguments, PrintStream out, PrintStream err) {
-    if (arguments.length != 3 || !arguments[1].equals("--group")) {
-      err.println(USAGE);
-      return 2;
+    Usage usage = new Usage("raft lost");
+    if (usage.printHelpIfAsked(List.of(arguments), out)) {
+      return 0;
     }
+    Path directory;
     int group;
     try {
-      group = Integer.parseInt(arguments[2]);
-    } catch (NumberFormatException wrong) {
-      err.println("--group: " + arguments[2] + " (expected: a number)");
-      err.println(USAGE);
-      return 2;
+      Arguments parsed =
+          Arguments.parse(List.of(arguments), List.of("--group"), List.of()).eachOnce();
+      directory = Path.of(parsed.expect("DIR").getFirst());
+      group = (int) parsed.number("--group", 0, ReplicaConfig.GROUP_MAX);
+    } catch (IllegalArgumentException wrong) {
+      return usage.reject(wrong, err);
     }
-    return StoppedNode.change(Path.of(arguments[0]), group, new Declare(group), out, err);
+    return StoppedNode.change(directory, group, new Declare(group), out, err);
   }
 
   private record Declare(int group) implements StoppedNode.Change {

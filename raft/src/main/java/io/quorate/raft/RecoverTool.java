@@ -1,15 +1,19 @@
 package io.quorate.raft;
 
+import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.raft.core.HardState;
 import io.quorate.raft.core.Restored;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.Payload;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.quorum.NodeIds;
+import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.storage.StoredReplica;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Command line tool that recovers a group which has lost its quorum for good: it replaces the
@@ -29,9 +33,6 @@ import java.util.Arrays;
  * others, and takes them in when they are there.
  */
 public final class RecoverTool {
-  private static final String USAGE =
-      "usage: recover DIRECTORY --group N --force-members ID[,ID...]";
-
   private RecoverTool() {}
 
   /**
@@ -42,30 +43,34 @@ public final class RecoverTool {
   }
 
   static int run(String[] arguments, PrintStream out, PrintStream err) {
-    if (arguments.length != 5
-        || !arguments[1].equals("--group")
-        || !arguments[3].equals("--force-members")) {
-      err.println(USAGE);
-      return 2;
+    Usage usage = new Usage("raft recover");
+    if (usage.printHelpIfAsked(List.of(arguments), out)) {
+      return 0;
     }
-    Path directory = Path.of(arguments[0]);
+    Path directory;
     int group;
     NodeIds voters;
     try {
-      group = Integer.parseInt(arguments[2]);
-      voters =
-          NodeIds.of(
-              Arrays.stream(arguments[4].split(",")).mapToLong(Long::parseUnsignedLong).toArray());
+      Arguments parsed =
+          Arguments.parse(List.of(arguments), List.of("--group", "--force-members"), List.of())
+              .eachOnce();
+      directory = Path.of(parsed.expect("DIR").getFirst());
+      group = (int) parsed.number("--group", 0, ReplicaConfig.GROUP_MAX);
+      voters = voters(parsed.required("--force-members"));
     } catch (IllegalArgumentException wrong) {
-      err.println(wrong.getMessage());
-      err.println(USAGE);
-      return 2;
-    }
-    if (voters.isEmpty()) {
-      err.println("force-members: none (expected: at least one)");
-      return 2;
+      return usage.reject(wrong, err);
     }
     return StoppedNode.change(directory, group, new Force(group, voters), out, err);
+  }
+
+  private static NodeIds voters(String list) {
+    try {
+      return NodeIds.of(
+          Arrays.stream(list.split(",", -1)).mapToLong(Long::parseUnsignedLong).toArray());
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException(
+          "--force-members: %s (expected: node ids, separated by commas)".formatted(list), e);
+    }
   }
 
   /** Appends the configuration, and lets the node lead without the votes of the others. */

@@ -3,7 +3,6 @@ package io.quorate.resilience;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.harness.ChildProcess;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.quorate.twopc;
 
+import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
@@ -70,25 +72,27 @@ public final class InDoubtTool {
    * @return the exit code
    */
   static int run(String[] args, PrintStream out, PrintStream err) {
+    Usage usage = new Usage("tx");
+    if (usage.printHelpIfAsked(List.of(args), out)) {
+      return CLEAR;
+    }
     try {
-      if (args.length < 4 || !(args[0].equals("list") || args[0].equals("finish"))) {
-        throw new IllegalArgumentException("arguments: expected list or finish, and three more");
+      Arguments parsed = Arguments.parse(List.of(args), List.of(), List.of());
+      boolean list = parsed.subcommand("list", "finish").equals("list");
+      List<String> words = parsed.expect("command", "LOG", "NAME", "PARTICIPANT=URL...");
+      Path directory = Path.of(words.get(1));
+      if (!Files.isDirectory(directory)) {
+        throw new IllegalArgumentException(directory + ": not a directory");
       }
-      if (!Files.isDirectory(Path.of(args[1]))) {
-        throw new IllegalArgumentException(args[1] + ": not a directory");
-      }
-      Participant[] participants = new Participant[args.length - 3];
-      for (int i = 0; i < participants.length; i++) {
-        participants[i] = participant(args[i + 3]);
-      }
-      String name = TxNames.requireName(args[2]);
-      try (FileTransactionLog log = FileTransactionLog.open(Path.of(args[1]))) {
+      Participant[] participants =
+          words.stream().skip(3).map(InDoubtTool::participant).toArray(Participant[]::new);
+      String name = TxNames.requireName(words.get(2));
+      try (FileTransactionLog log = FileTransactionLog.open(directory)) {
         InDoubtTool tool = new InDoubtTool(out, log, name, participants);
-        return args[0].equals("list") ? tool.list() : tool.finish();
+        return list ? tool.list() : tool.finish();
       }
     } catch (IllegalArgumentException wrong) {
-      err.println(wrong.getMessage());
-      err.println("usage: list|finish LOG NAME PARTICIPANT=JDBC_URL...");
+      return usage.reject(wrong, err);
     } catch (WalException | SQLException | EpochHeldException refused) {
       err.println(refused.getMessage());
     }

@@ -57,7 +57,8 @@ class InDoubtToolTest {
   @Test
   void wrong_arguments_are_named(@TempDir Path log) {
     assertThat(run("finish", log.toString(), "shop", "a=db1/bank")).isEqualTo(InDoubtTool.USAGE);
-    assertThat(said.toString(UTF_8)).startsWith("a=db1/bank (expected: jdbc:postgresql://");
+    assertThat(said.toString(UTF_8))
+        .startsWith("quorate tx: a=db1/bank (expected: jdbc:postgresql://");
     assertThat(run("show")).isEqualTo(InDoubtTool.USAGE);
     assertThat(run("list", "/nowhere", "shop", "a=b")).isEqualTo(InDoubtTool.USAGE);
     assertThat(said.toString(UTF_8)).contains("/nowhere: not a directory").contains("usage: ");

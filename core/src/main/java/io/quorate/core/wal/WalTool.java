@@ -1,11 +1,14 @@
 package io.quorate.core.wal;
 
+import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.Usage;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,37 +51,26 @@ public final class WalTool {
    * @return the exit code
    */
   static int run(String[] args, PrintStream out, PrintStream err) {
+    Usage usage = new Usage("wal");
+    if (usage.printHelpIfAsked(List.of(args), out)) {
+      return GOOD;
+    }
     try {
-      if (args.length < 2 || !(args[0].equals("dump") || args[0].equals("verify"))) {
-        throw new IllegalArgumentException("arguments: expected a command and a directory");
+      Arguments parsed = Arguments.parse(List.of(args), List.of("--from", "--stream"), List.of());
+      boolean dump = parsed.subcommand("dump", "verify").equals("dump");
+      if (!dump) {
+        parsed.only(List.of(), "verify");
       }
-      boolean dump = args[0].equals("dump");
-      long from = -1;
-      int stream = -1;
-      for (int i = 2; i < args.length; i += 2) {
-        String value = i + 1 < args.length ? args[i + 1] : "";
-        switch (args[i]) {
-          case "--from" -> from = number(dump, args[i], value, Long.MAX_VALUE);
-          case "--stream" -> stream = (int) number(dump, args[i], value, WalEntry.STREAM_MAX);
-          default -> throw new IllegalArgumentException(args[i] + ": not an option");
-        }
-      }
-      return new WalTool(out, Path.of(args[1]), from, stream).run(dump);
+      Path directory = Path.of(parsed.expect("command", "DIR").getLast());
+      long from = parsed.number("--from", 0, Long.MAX_VALUE, -1);
+      int stream = (int) parsed.number("--stream", 0, WalEntry.STREAM_MAX, -1);
+      return new WalTool(out, directory, from, stream).run(dump);
     } catch (IllegalArgumentException e) {
-      err.println(e.getMessage());
-      err.println("usage: dump DIR [--from POSITION] [--stream NUMBER] | verify DIR");
+      return usage.reject(e, err);
     } catch (WalException e) {
       err.println(e.getMessage());
     }
     return USAGE;
-  }
-
-  private static long number(boolean dump, String option, String value, long max) {
-    if (dump && value.matches("[0-9]{1,18}") && Long.parseLong(value) <= max) {
-      return Long.parseLong(value);
-    }
-    throw new IllegalArgumentException(
-        "%s: \"%s\" (expected: with dump, 0..%d)".formatted(option, value, max));
   }
 
   private int run(boolean dump) {

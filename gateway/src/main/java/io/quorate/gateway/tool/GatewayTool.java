@@ -1,5 +1,7 @@
 package io.quorate.gateway.tool;
 
+import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.gateway.Gateway;
 import io.quorate.gateway.GatewayConfigException;
 import java.io.IOException;
@@ -13,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a gateway, or checks its file. See {@code ./quorate gateway --help}. */
+/** Runs a gateway, or checks its file. See {@code quorate gateway --help}. */
 public final class GatewayTool {
   private static final int LOOK_MILLIS = 500;
 
@@ -58,33 +60,39 @@ public final class GatewayTool {
 
   /** The exit code: 0 done, 1 the file or the address cannot be used, 2 wrong arguments. */
   int run(String... arguments) throws InterruptedException {
-    if (arguments.length != 2) {
-      return wrongArguments();
+    Usage usage = new Usage("gateway");
+    if (usage.printHelpIfAsked(List.of(arguments), out)) {
+      return 0;
     }
-    Path file = Path.of(arguments[1]);
+    String command;
+    Path file;
     try {
-      switch (arguments[0]) {
-        case "--config" -> serve(file);
+      Arguments parsed = Arguments.parse(List.of(arguments), List.of("--config"), List.of());
+      if (parsed.operands().isEmpty()) {
+        command = "serve";
+        file = Path.of(parsed.required("--config"));
+      } else {
+        command = parsed.subcommand("check", "routes");
+        file = Path.of(parsed.only(List.of(), command).expect("command", "FILE").getLast());
+      }
+    } catch (IllegalArgumentException wrong) {
+      return usage.reject(wrong, errors);
+    }
+    try {
+      switch (command) {
         case "check" -> {
           List<String> lines = Gateway.routes(file);
           out.println(file + ": nothing is wrong in it");
           lines.stream().filter(line -> line.contains(" not known yet: ")).forEach(out::println);
         }
         case "routes" -> Gateway.routes(file).forEach(out::println);
-        default -> {
-          return wrongArguments();
-        }
+        default -> serve(file);
       }
       return 0;
     } catch (GatewayConfigException | IOException e) {
       errors.println("gateway: " + e.getMessage());
       return 1;
     }
-  }
-
-  private int wrongArguments() {
-    errors.println("gateway: expected --config FILE, check FILE or routes FILE");
-    return 2;
   }
 
   /** Until the process is asked to end. Calls that are in flight then are finished. */

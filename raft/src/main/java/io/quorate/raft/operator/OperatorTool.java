@@ -2,6 +2,8 @@ package io.quorate.raft.operator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.transport.grpc.GrpcTls;
@@ -9,21 +11,21 @@ import io.quorate.raft.transport.grpc.PeerAddress;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** {@link RaftOperator} on the command line. See {@code ./quorate raft --help}. */
+/** {@link RaftOperator} on the command line. See {@code quorate raft --help}. */
 public final class OperatorTool {
   private static final List<String> TLS = List.of("--cert", "--key", "--cacert");
   private static final List<String> COMMON =
       List.of("--group", "--json", "--timeout", "--cert", "--key", "--cacert");
+  private static final Set<String> VALUED =
+      Set.of("--group", "--timeout", "--cert", "--key", "--cacert", "--node", "--at");
   private static final Set<String> SWITCHES =
       Set.of("--json", "--wait", "--learner", "--risk-losing-quorum", "--risk-losing-data");
   private static final Map<String, List<String>> OPTIONS =
@@ -45,14 +47,17 @@ public final class OperatorTool {
           "drop",
           List.of("--risk-losing-data"));
 
-  private final Map<String, String> options = new HashMap<>();
+  private final Arguments arguments;
+  private final Map<String, String> environment;
   private final PrintStream out;
 
-  private OperatorTool(PrintStream out) {
+  private OperatorTool(Arguments arguments, Map<String, String> environment, PrintStream out) {
+    this.arguments = arguments;
+    this.environment = environment;
     this.out = out;
   }
 
-  /** Exits with 0 if it is done or all is well, 1 if not, 2 for wrong arguments. */
+  /** Exits with 0 if it is done or the group is healthy, 1 if not, 2 for wrong arguments. */
   public static void main(String[] arguments) {
     System.exit(
         run(
@@ -64,109 +69,85 @@ public final class OperatorTool {
 
   static int run(
       List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-    OperatorTool tool = new OperatorTool(out);
+    Usage usage = new Usage("raft");
+    if (usage.printHelpIfAsked(arguments, out)) {
+      return 0;
+    }
     try {
-      String command = arguments.isEmpty() ? "nothing" : arguments.getFirst();
-      PeerAddress address = tool.read(command, arguments.stream().skip(1).iterator());
-      return tool.run(command, tool.operator(address, environment));
+      return new OperatorTool(
+              Arguments.parse(arguments, VALUED, SWITCHES).eachOnce(), environment, out)
+          .run(err);
     } catch (IllegalArgumentException wrong) {
-      err.println("raft: " + wrong.getMessage());
-      return 2;
+      return usage.reject(wrong, err);
+    }
+  }
+
+  private int run(PrintStream err) {
+    String command = arguments.subcommand(new TreeSet<>(OPTIONS.keySet()).toArray(String[]::new));
+    List<String> own = OPTIONS.getOrDefault(command, List.of());
+    arguments.only(Stream.concat(own.stream(), COMMON.stream()).toList(), command);
+    PeerAddress address = PeerAddress.parse(arguments.expect("command", "ADDRESS").getLast());
+    try {
+      return run(command, operator(address));
     } catch (OperatorException e) {
       err.println(
           "raft: "
               + NodeReport.word(e.reason())
               + ": "
               + ReportText.line(String.valueOf(e.getMessage())));
-      if (tool.has("--json")) {
-        tool.print(Reply.JSON.encode(Reply.failed(e.reason(), e)), "");
+      if (has("--json")) {
+        print(Reply.JSON.encode(Reply.failed(e.reason(), e)), "");
       }
       return 1;
     }
   }
 
-  private PeerAddress read(String command, Iterator<String> words) {
-    List<String> own = OPTIONS.get(command);
-    if (own == null) {
-      throw new IllegalArgumentException(
-          "command: %s (expected: one of %s)".formatted(command, new TreeSet<>(OPTIONS.keySet())));
-    }
-    List<String> allowed = Stream.concat(own.stream(), COMMON.stream()).toList();
-    List<String> addresses = new ArrayList<>();
-    while (words.hasNext()) {
-      String word = words.next();
-      String[] parts = word.split("=", 2);
-      String name = SWITCHES.contains(parts[0]) ? word : parts[0];
-      if (!word.startsWith("-")) {
-        addresses.add(word);
-      } else if (!allowed.contains(name) || has(name)) {
-        throw new IllegalArgumentException(
-            "option: %s (expected: of %s, each once)".formatted(word, allowed));
-      } else {
-        options.put(
-            name,
-            parts.length == 2
-                ? parts[1]
-                : !SWITCHES.contains(name) && words.hasNext() ? words.next() : "");
-      }
-    }
-    return PeerAddress.parse(String.join(" ", addresses));
-  }
-
   private boolean has(String option) {
-    return options.containsKey(option);
+    return arguments.isOn(option);
   }
 
-  private String value(String option) {
-    String value = options.getOrDefault(option, "");
-    if (value.isEmpty()) {
-      throw new IllegalArgumentException(option + ": missing (expected: a value)");
-    }
-    return value;
-  }
-
-  /** The bounds are unsigned. */
-  private long number(String option, long least, long most) {
-    String value = value(option);
+  /** Node ids are unsigned. */
+  private long node() {
+    String value = arguments.required("--node");
     try {
-      long number = Long.parseUnsignedLong(value);
-      if (Long.compareUnsigned(number, least) >= 0 && Long.compareUnsigned(number, most) <= 0) {
-        return number;
+      long node = Long.parseUnsignedLong(value);
+      if (node != 0) {
+        return node;
       }
-    } catch (NumberFormatException notOne) {
-      // Said below.
+    } catch (NumberFormatException notANumber) {
+      // Reported below, like 0.
     }
     throw new IllegalArgumentException(
-        "%s: %s (expected: %s..%s)".formatted(option, value, least, Long.toUnsignedString(most)));
+        "--node: %s (expected: 1..%s)".formatted(value, Long.toUnsignedString(-1)));
   }
 
-  private long node() {
-    return number("--node", 1, -1);
+  /** Returns a TLS option, or else its environment variable. */
+  private Optional<String> tls(String option) {
+    String variable = "QUORATE_RAFT_" + option.substring(2).toUpperCase(Locale.ROOT);
+    return arguments
+        .value(option)
+        .or(() -> Optional.ofNullable(environment.get(variable)).filter(value -> !value.isEmpty()));
   }
 
-  private RaftOperator operator(PeerAddress address, Map<String, String> environment) {
-    for (String option : TLS) {
-      String value =
-          environment.getOrDefault(
-              "QUORATE_RAFT_" + option.substring(2).toUpperCase(Locale.ROOT), "");
-      if (!value.isEmpty()) {
-        options.putIfAbsent(option, value);
-      }
-    }
+  private Path tlsFile(String option) {
+    return Path.of(
+        tls(option).filter(value -> !value.isEmpty()).orElseGet(() -> arguments.required(option)));
+  }
+
+  private RaftOperator operator(PeerAddress address) {
     RaftOperator operator =
-        TLS.stream().noneMatch(this::has)
+        TLS.stream().allMatch(option -> tls(option).isEmpty())
             ? RaftOperator.at(address)
             : RaftOperator.at(
-                address,
-                GrpcTls.mutual(
-                    Path.of(value("--cert")), Path.of(value("--key")), Path.of(value("--cacert"))));
-    if (has("--timeout")) {
+                address, GrpcTls.mutual(tlsFile("--cert"), tlsFile("--key"), tlsFile("--cacert")));
+    if (arguments.value("--timeout").isPresent()) {
       operator =
           operator.timeout(
-              Duration.ofSeconds(number("--timeout", 1, Request.TIMEOUT_MAX.toSeconds())));
+              Duration.ofSeconds(
+                  arguments.number("--timeout", 1, Request.TIMEOUT_MAX.toSeconds())));
     }
-    return has("--group")
-        ? operator.group((int) number("--group", 0, ReplicaConfig.GROUP_MAX))
+    return arguments.value("--group").isPresent()
+        ? operator.group((int) arguments.number("--group", 0, ReplicaConfig.GROUP_MAX))
         : operator;
   }
 
@@ -182,7 +163,7 @@ public final class OperatorTool {
     String done =
         switch (command) {
           case "add" -> {
-            PeerAddress at = PeerAddress.parse(value("--at"));
+            PeerAddress at = PeerAddress.parse(arguments.required("--at"));
             yield has("--learner") ? operator.addLearner(node(), at) : operator.add(node(), at);
           }
           case "remove" ->
@@ -190,7 +171,7 @@ public final class OperatorTool {
                   ? operator.removeRiskingQuorum(node())
                   : operator.remove(node());
           case "promote" -> operator.promote(node());
-          case "transfer" -> operator.transfer(has("--node") ? node() : 0);
+          case "transfer" -> operator.transfer(arguments.value("--node").isPresent() ? node() : 0);
           case "snapshot" -> operator.snapshot();
           default -> has("--risk-losing-data") ? operator.dropRiskingData() : operator.drop();
         };

@@ -260,13 +260,13 @@ final class OperatorToolTest {
         "stop @1|command: stop",
         "remove @1|--node: missing",
         "remove @1 --node 0|--node: 0",
-        "drop @1 --node 2|option: --node",
-        "drop @1 --risk-losing-data=false|option:",
+        "drop @1 --node 2|--node: not an option of drop",
+        "drop @1 --risk-losing-data=no|--risk-losing-data: no",
         "drop @1 --group=65536|--group: 65536",
         "status @1 --cert c|--key: missing"
       })
   void wrong_arguments_are_named(String command, String message) {
     start(1, Membership.NONE);
-    assertThat(run(command)).startsWith("2 raft: " + message);
+    assertThat(run(command)).startsWith("2 quorate raft: " + message);
   }
 }

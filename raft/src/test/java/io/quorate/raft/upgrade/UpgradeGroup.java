@@ -42,8 +42,7 @@ final class UpgradeGroup implements AutoCloseable {
    */
   UpgradeGroup(Path directory, int nodes) throws IOException {
     this.directory = directory;
-    this.ports =
-        freePorts(nodes);
+    this.ports = freePorts(nodes);
   }
 
   private static String freePorts(int count) {

@@ -3,6 +3,7 @@ package io.quorate.registry.tool;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.Status;
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.registry.Configuration;
 import io.quorate.registry.Instance;
@@ -20,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 
-/** Shows and changes what is in a registry. See {@code ./quorate registry --help}. */
+/** Shows and changes what is in a registry. See {@code quorate registry --help}. */
 public final class RegistryTool {
   private static final int PATIENCE_SECONDS = 10;
   private static final Codec<Listed> LISTED = Codec.json(Listed.class);
@@ -48,14 +49,17 @@ public final class RegistryTool {
 
   /** Runs one command. */
   public static void main(String[] arguments) {
+    Usage usage = new Usage("registry");
+    if (usage.printHelpIfAsked(List.of(arguments), System.out)) {
+      return;
+    }
     try {
-      Arguments parsed = Arguments.parse(arguments, System.getenv());
+      Invocation parsed = Invocation.parse(arguments, System.getenv());
       try (Registry registry = Registry.connect(parsed.etcd(), parsed.config())) {
         new RegistryTool(registry, System.out, parsed.isJson()).run(parsed.words());
       }
     } catch (IllegalArgumentException wrong) {
-      System.err.println("registry: " + wrong.getMessage());
-      System.exit(2);
+      System.exit(usage.reject(wrong, System.err));
     } catch (ExecutionException | TimeoutException failed) {
       System.err.println("registry: " + why(failed));
       System.exit(1);

@@ -1,5 +1,7 @@
 package io.quorate.raftsim;
 
+import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.time.Ticker;
 import io.quorate.testkit.linearizability.HistoryWriter;
 import java.io.IOException;
@@ -14,28 +16,58 @@ import org.jspecify.annotations.Nullable;
  * violation.
  */
 public final class Simulate {
-  private static final String USAGE =
-      "[--seeds N] [--from S] [--seed S] [--nodes N] [--seconds T] [--store model|wal|mixed]\n"
-          + "  [--threads T] [--first] [--trace] [--history FILE]";
   private static final int VIOLATIONS_MAX = 10;
 
-  private long seeds = 200;
-  private long from = 1;
-  private boolean one;
-  private int nodes;
-  private long seconds = 4;
-  private int threads = Runtime.getRuntime().availableProcessors();
-  private boolean first;
-  private boolean trace;
-  private @Nullable Path history;
-  private String store = "mixed";
+  private final long seeds;
+  private final long from;
+  private final boolean one;
+  private final int nodes;
+  private final long seconds;
+  private final int threads;
+  private final boolean first;
+  private final boolean trace;
+  private final @Nullable Path history;
+  private final String store;
   private final Supplier<RaftSimulation> simulations;
 
-  private Simulate(Supplier<RaftSimulation> simulations) {
+  private Simulate(List<String> words, Supplier<RaftSimulation> simulations) {
     this.simulations = simulations;
+    Arguments parsed =
+        Arguments.parse(
+            words,
+            List.of(
+                "--seeds",
+                "--from",
+                "--seed",
+                "--nodes",
+                "--seconds",
+                "--store",
+                "--history",
+                "--threads"),
+            List.of("--first", "--trace"));
+    parsed.expect();
+    one = parsed.value("--seed").isPresent();
+    seeds = parsed.number("--seeds", 1, Long.MAX_VALUE, 200);
+    long firstSeed = parsed.number("--from", Long.MIN_VALUE, Long.MAX_VALUE, 1);
+    from = parsed.number("--seed", Long.MIN_VALUE, Long.MAX_VALUE, firstSeed);
+    nodes = (int) parsed.number("--nodes", 1, Integer.MAX_VALUE, 0);
+    seconds = parsed.number("--seconds", 1, Integer.MAX_VALUE, 4);
+    threads =
+        (int)
+            parsed.number(
+                "--threads", 1, Integer.MAX_VALUE, Runtime.getRuntime().availableProcessors());
+    first = parsed.isOn("--first");
+    trace = parsed.isOn("--trace");
+    store =
+        Arguments.oneOf(
+            "--store", parsed.value("--store").orElse("mixed"), "model", "wal", "mixed");
+    history = parsed.value("--history").map(Path::of).orElse(null);
+    if (history != null && !one) {
+      throw new IllegalArgumentException("--history: without --seed (expected: with --seed)");
+    }
   }
 
-  /** See {@code ./quorate --help}. */
+  /** See {@code quorate sim --help}. */
   public static void main(String[] arguments) {
     run("raft", arguments, RaftSimulation::ofRegisters);
   }
@@ -47,12 +79,16 @@ public final class Simulate {
    * @param simulations creates one for each seed
    */
   public static void run(String name, String[] arguments, Supplier<RaftSimulation> simulations) {
-    Simulate command = new Simulate(simulations);
+    Usage usage = new Usage("sim " + name);
+    if (usage.printHelpIfAsked(List.of(arguments), System.out)) {
+      System.exit(0);
+    }
+    Simulate command;
     try {
-      command.read(List.of(arguments));
+      command = new Simulate(List.of(arguments), simulations);
     } catch (IllegalArgumentException e) {
-      System.err.println("sim " + name + ": " + e.getMessage() + "; usage: " + USAGE);
-      System.exit(2);
+      System.exit(usage.reject(e, System.err));
+      return;
     }
     long began = Ticker.system().nanos();
     Totals totals = command.one ? command.runOne() : command.runAll();
@@ -89,63 +125,6 @@ public final class Simulate {
       }
     }
     return totals;
-  }
-
-  private void read(List<String> arguments) {
-    for (int i = 0; i < arguments.size(); i++) {
-      String option = arguments.get(i);
-      if (option.equals("--trace")) {
-        trace = true;
-        continue;
-      }
-      if (option.equals("--first")) {
-        first = true;
-        continue;
-      }
-      if (i + 1 == arguments.size()) {
-        throw new IllegalArgumentException(option + ": no value (expected: one)");
-      }
-      String value = arguments.get(++i);
-      switch (option) {
-        case "--seeds" -> seeds = number(option, value, 1);
-        case "--from" -> from = number(option, value, Long.MIN_VALUE);
-        case "--seed" -> {
-          from = number(option, value, Long.MIN_VALUE);
-          seeds = 1;
-          one = true;
-        }
-        case "--nodes" -> nodes = Math.clamp(number(option, value, 1), 1, Integer.MAX_VALUE);
-        case "--seconds" -> seconds = number(option, value, 1);
-        case "--store" -> {
-          if (!List.of("model", "wal", "mixed").contains(value)) {
-            throw new IllegalArgumentException(
-                "--store: %s (expected: model, wal or mixed)".formatted(value));
-          }
-          store = value;
-        }
-        case "--history" -> history = Path.of(value);
-        case "--threads" -> threads = Math.clamp(number(option, value, 1), 1, Integer.MAX_VALUE);
-        default -> throw new IllegalArgumentException(option + ": unknown");
-      }
-    }
-    if (history != null && !one) {
-      throw new IllegalArgumentException("--history: without --seed (expected: with --seed)");
-    }
-  }
-
-  private static long number(String option, String value, long least) {
-    long number;
-    try {
-      number = Long.parseLong(value);
-    } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(
-          "%s: %s (expected: a whole number)".formatted(option, value), e);
-    }
-    if (number < least) {
-      throw new IllegalArgumentException(
-          "%s: %s (expected: >= %d)".formatted(option, value, least));
-    }
-    return number;
   }
 
   private RaftSimulation plan(long seed) {

@@ -2,8 +2,10 @@ package io.quorate.registrysoak;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.etcdsim.process.Nodes;
 import io.quorate.etcdsim.process.Program;
+import io.quorate.harness.Picocli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import picocli.CommandLine.Option;
 
 /**
  * Command line tool that calls the instances of a service, while these, their processes and etcd
@@ -22,6 +25,14 @@ import java.util.TreeMap;
 public final class SoakRegistry {
   private static final int PROCESSES = 4;
   private static final int FAULT_EVERY_SECONDS = 15;
+
+  private static final class Flags {
+    @Option(names = "--seconds")
+    long seconds = 120;
+
+    @Option(names = "--seed")
+    long seed = System.nanoTime() & 0xFFFFFF;
+  }
 
   private enum Fault {
     KILL_ETCD,
@@ -52,25 +63,21 @@ public final class SoakRegistry {
 
   /** See {@code ./quorate soak --help}. */
   public static void main(String[] arguments) throws Exception {
-    long seconds = 120;
-    long seed = System.nanoTime() & 0xFFFFFF;
-    try {
-      for (int i = 0; i < arguments.length; i += 2) {
-        long value = i + 1 < arguments.length ? Long.parseLong(arguments[i + 1]) : -1;
-        if (value < 0 || !List.of("--seconds", "--seed").contains(arguments[i])) {
-          throw new IllegalArgumentException(String.join(" ", arguments));
-        }
-        seconds = arguments[i].equals("--seconds") ? value : seconds;
-        seed = arguments[i].equals("--seed") ? value : seed;
-      }
-    } catch (IllegalArgumentException wrong) {
-      System.err.println(
-          "soak registry: " + wrong.getMessage() + " (expected: [--seconds N] [--seed SEED])");
-      System.exit(2);
+    Usage usage = new Usage("soak registry");
+    if (usage.printHelpIfAsked(List.of(arguments), System.out)) {
+      return;
     }
-    System.out.println("seed " + seed);
+    Flags flags = new Flags();
+    try {
+      Picocli.within(
+          "--seconds", Picocli.parse(flags, List.of(arguments)).seconds, 0, Integer.MAX_VALUE);
+    } catch (IllegalArgumentException wrong) {
+      System.exit(usage.reject(wrong, System.err));
+    }
+    System.out.println("seed " + flags.seed);
     Path directory = Files.createTempDirectory("quorate-soak-");
-    boolean isSound = new SoakRegistry(seconds, seed, new Size(200, 50, 500, 20)).run(directory);
+    boolean isSound =
+        new SoakRegistry(flags.seconds, flags.seed, new Size(200, 50, 500, 20)).run(directory);
     System.exit(isSound ? 0 : 1);
   }
 

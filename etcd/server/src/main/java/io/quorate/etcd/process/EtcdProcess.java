@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.wal.WalException;
 import io.quorate.etcd.api.CompactionRequest;
@@ -72,9 +73,13 @@ public final class EtcdProcess implements AutoCloseable {
     }
   }
 
-  /** See {@code ./quorate etcd --help}. */
+  /** See {@code quorate etcd --help}. */
   public static void main(String[] arguments) {
     List<String> all = Arrays.asList(arguments);
+    Usage usage = new Usage("etcd");
+    if (usage.printHelpIfAsked(all, System.out)) {
+      return;
+    }
     try {
       if (!all.isEmpty() && all.getFirst().equals("restore")) {
         System.out.println(Restore.run(all.subList(1, all.size())));
@@ -82,19 +87,15 @@ public final class EtcdProcess implements AutoCloseable {
       }
       serve(Flags.read(all, System.getenv()));
     } catch (IllegalArgumentException e) {
-      fail(2, e);
+      System.exit(usage.reject(e, System.err));
     } catch (IOException
         | UncheckedIOException
         | WalException
         | StorageException
         | TransportException e) {
-      fail(1, e);
+      System.err.println("etcd: " + e.getMessage());
+      System.exit(1);
     }
-  }
-
-  private static void fail(int code, Exception why) {
-    System.err.println("etcd: " + why.getMessage());
-    System.exit(code);
   }
 
   private static void serve(Flags flags) throws IOException {

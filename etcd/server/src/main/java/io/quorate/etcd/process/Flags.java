@@ -1,9 +1,11 @@
 package io.quorate.etcd.process;
 
+import io.quorate.core.internal.cli.Arguments;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The flags of a node. Names, defaults and environment variables are etcd's; a flag wins over its
@@ -64,14 +66,17 @@ final class Flags {
 
   private final Map<String, String> values = new HashMap<>(DEFAULTS);
 
+  private List<String> operands = List.of();
+
   private Flags() {}
 
   /**
    * Reads flags: {@code --name value} or {@code --name=value}, with one dash or two.
    *
+   * @param operands the names of the arguments that are not flags
    * @throws IllegalArgumentException if one is unknown or has no value
    */
-  static Flags read(List<String> arguments, Map<String, String> environment) {
+  static Flags read(List<String> arguments, Map<String, String> environment, String... operands) {
     Flags flags = new Flags();
     for (String name : DEFAULTS.keySet()) {
       String variable = "ETCD_" + name.replace('-', '_').toUpperCase(Locale.ROOT);
@@ -80,27 +85,32 @@ final class Flags {
         flags.values.put(name, value);
       }
     }
-    for (int i = 0; i < arguments.size(); i++) {
-      String argument = arguments.get(i);
-      int equals = argument.indexOf('=');
-      String name =
-          (equals < 0 ? argument : argument.substring(0, equals)).replaceFirst("^--?", "");
-      if (!argument.startsWith("-") || !DEFAULTS.containsKey(name)) {
-        throw new IllegalArgumentException(
-            "%s: unknown (expected: one of ./quorate etcd --help)".formatted(argument));
-      }
-      if (equals >= 0) {
-        flags.values.put(name, argument.substring(equals + 1));
-      } else if (SWITCHED_OFF.equals(DEFAULTS.get(name))) {
-        flags.values.put(name, "true");
-      } else if (i + 1 < arguments.size()) {
-        i++;
-        flags.values.put(name, arguments.get(i));
-      } else {
-        throw new IllegalArgumentException("--%s: no value (expected: one)".formatted(name));
-      }
+    Map<Boolean, List<String>> bySwitch =
+        DEFAULTS.keySet().stream()
+            .collect(
+                Collectors.partitioningBy(
+                    name -> SWITCHED_OFF.equals(DEFAULTS.get(name)),
+                    Collectors.mapping(name -> "--" + name, Collectors.toList())));
+    Arguments parsed =
+        Arguments.parse(
+            arguments.stream().map(Flags::withTwoDashes).toList(),
+            bySwitch.getOrDefault(false, List.of()),
+            bySwitch.getOrDefault(true, List.of()));
+    flags.operands = parsed.expect(operands);
+    for (String name : DEFAULTS.keySet()) {
+      parsed.value("--" + name).ifPresent(value -> flags.values.put(name, value));
     }
     return flags;
+  }
+
+  private static String withTwoDashes(String word) {
+    return word.startsWith("-") && DEFAULTS.containsKey(word.substring(1).split("=", 2)[0])
+        ? "-" + word
+        : word;
+  }
+
+  List<String> operands() {
+    return operands;
   }
 
   String get(String name) {

@@ -35,16 +35,13 @@ final class Restore {
 
   /** Returns what was done, to be printed. */
   static String run(List<String> arguments) throws IOException {
-    if (arguments.isEmpty() || arguments.getFirst().startsWith("-")) {
-      throw new IllegalArgumentException("restore: no file (expected: one first)");
-    }
-    Path file = Path.of(arguments.getFirst());
+    Flags flags = Flags.read(arguments, Map.of(), "FILE");
+    Path file = Path.of(flags.operands().getFirst());
     if (!Files.isRegularFile(file)) {
       throw new IllegalArgumentException(
           "restore: '%s' (expected: a file that etcdctl snapshot save has written)"
               .formatted(file));
     }
-    Flags flags = Flags.read(arguments.subList(1, arguments.size()), Map.of());
     Cluster cluster = Cluster.of(flags);
     Path directory = EtcdProcess.directory(flags);
     if (Files.exists(directory)) {

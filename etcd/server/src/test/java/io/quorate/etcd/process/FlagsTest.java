@@ -31,9 +31,9 @@ class FlagsTest {
       delimiter = '|',
       textBlock =
           """
-          --nam x | --nam: unknown (expected: one of ./quorate etcd --help)
-          extra | extra: unknown (expected: one of ./quorate etcd --help)
-          --name | --name: no value (expected: one)
+          --nam x | --nam: unknown option
+          extra | extra: unexpected argument
+          --name | --name: missing (expected: a value)
           --initial-cluster one | --initial-cluster: 'one' (expected: name=URL, separated by commas)
           --initial-cluster one=http://a:1 | --initial-cluster: 'one=http://a:1' (expected: a member with the name 'default')
           --initial-cluster default=http://a:1 | --initial-advertise-peer-urls: 'http://localhost:2380' (expected: [http://a:1], the URLs of 'default' in --initial-cluster)

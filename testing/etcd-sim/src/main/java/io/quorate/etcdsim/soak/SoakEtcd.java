@@ -2,11 +2,13 @@ package io.quorate.etcdsim.soak;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.etcd.api.Event;
 import io.quorate.etcd.api.Event.EventType;
 import io.quorate.etcdsim.process.Nodes;
 import io.quorate.etcdsim.process.Program;
 import io.quorate.harness.Installed;
+import io.quorate.harness.Picocli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /**
  * Command line tool that kills the leader of three etcd processes again and again. Exit code 0:
@@ -33,22 +36,32 @@ public final class SoakEtcd {
   private final long seconds;
   private final List<String> faults = new ArrayList<>();
 
+  private static final class Flags {
+    @Option(names = "--seconds")
+    long seconds = 60;
+  }
+
   private SoakEtcd(long seconds) {
     this.seconds = seconds;
   }
 
   /** See {@code ./quorate soak --help}. */
   public static void main(String[] arguments) throws Exception {
-    long seconds = 60;
+    Usage usage = new Usage("soak etcd");
+    if (usage.printHelpIfAsked(List.of(arguments), System.out)) {
+      return;
+    }
+    long seconds;
     try {
-      if (arguments.length == 2 && arguments[0].equals("--seconds")) {
-        seconds = Long.parseLong(arguments[1]);
-      } else if (arguments.length > 0) {
-        throw new IllegalArgumentException(String.join(" ", arguments));
-      }
+      seconds =
+          Picocli.within(
+              "--seconds",
+              Picocli.parse(new Flags(), List.of(arguments)).seconds,
+              0,
+              Integer.MAX_VALUE);
     } catch (IllegalArgumentException wrong) {
-      System.err.println("soak etcd: " + wrong.getMessage() + " (expected: [--seconds N])");
-      System.exit(2);
+      System.exit(usage.reject(wrong, System.err));
+      return;
     }
     Path directory = Files.createTempDirectory("quorate-soak-");
     System.exit(new SoakEtcd(seconds).run(directory) ? 0 : 1);

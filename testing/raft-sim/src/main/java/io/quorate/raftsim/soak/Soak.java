@@ -1,5 +1,7 @@
 package io.quorate.raftsim.soak;
 
+import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.raftsim.soak.SoakConfig.Network;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,70 +20,47 @@ import org.jspecify.annotations.Nullable;
  * usage; 3: the test could not be run.
  */
 public final class Soak {
-  private static final String USAGE =
-      "[--seconds N] [--seed S] [--keep DIR] [--clients N] [--nodes 3|5]"
-          + " [--network auto|namespaces|proxies]";
+  private final long seconds;
+  private final long seed;
+  private final int clients;
+  private final int nodes;
+  private final Network network;
+  private final @Nullable Path keep;
 
-  private long seconds = 60;
-  private long seed = new SecureRandom().nextInt(1_000_000);
-  private int clients = 8;
-  private int nodes = 3;
-  private Network network = Network.AUTO;
-  private @Nullable Path keep;
+  private Soak(List<String> words) {
+    Arguments parsed =
+        Arguments.parse(
+            words,
+            List.of("--seconds", "--seed", "--keep", "--clients", "--nodes", "--network"),
+            List.of());
+    parsed.expect();
+    seconds = parsed.number("--seconds", 0, Integer.MAX_VALUE, 60);
+    seed =
+        parsed.number(
+            "--seed", Long.MIN_VALUE, Long.MAX_VALUE, new SecureRandom().nextInt(1_000_000));
+    clients = (int) parsed.number("--clients", 0, Integer.MAX_VALUE, 8);
+    nodes = (int) parsed.number("--nodes", 0, Integer.MAX_VALUE, 3);
+    String kind =
+        Arguments.oneOf(
+            "--network", parsed.value("--network").orElse("auto"), "auto", "namespaces", "proxies");
+    network = Network.valueOf(kind.toUpperCase(Locale.ROOT));
+    keep = parsed.value("--keep").map(Path::of).orElse(null);
+  }
 
-  private Soak() {}
-
-  /** See {@code ./quorate --help}. */
+  /** See {@code quorate soak --help}. */
   public static void main(String[] arguments) throws InterruptedException {
-    Soak command = new Soak();
+    Usage usage = new Usage("soak raft");
+    if (usage.printHelpIfAsked(List.of(arguments), System.out)) {
+      return;
+    }
     try {
-      command.read(List.of(arguments));
-      System.exit(command.run());
+      System.exit(new Soak(List.of(arguments)).run());
     } catch (IllegalArgumentException e) {
-      System.err.println("soak raft: " + e.getMessage() + "; usage: " + USAGE);
-      System.exit(2);
+      System.exit(usage.reject(e, System.err));
     } catch (IOException | UncheckedIOException e) {
       System.err.println("soak raft: " + e);
       System.exit(3);
     }
-  }
-
-  private void read(List<String> arguments) {
-    for (int i = 0; i < arguments.size(); i += 2) {
-      String option = arguments.get(i);
-      if (i + 1 == arguments.size()) {
-        throw new IllegalArgumentException(option + ": no value (expected: one)");
-      }
-      String value = arguments.get(i + 1);
-      try {
-        read(option, value);
-      } catch (NumberFormatException e) {
-        throw new IllegalArgumentException(
-            "%s: %s (expected: a whole number)".formatted(option, value), e);
-      }
-    }
-  }
-
-  private void read(String option, String value) {
-    switch (option) {
-      case "--seconds" -> seconds = Long.parseLong(value);
-      case "--seed" -> seed = Long.parseLong(value);
-      case "--keep" -> keep = Path.of(value);
-      case "--clients" -> clients = Integer.parseInt(value);
-      case "--nodes" -> nodes = Integer.parseInt(value);
-      case "--network" -> network = network(value);
-      default -> throw new IllegalArgumentException(option + ": unknown");
-    }
-  }
-
-  private static Network network(String value) {
-    for (Network each : Network.values()) {
-      if (each.name().toLowerCase(Locale.ROOT).equals(value)) {
-        return each;
-      }
-    }
-    throw new IllegalArgumentException(
-        "--network: %s (expected: auto, namespaces or proxies)".formatted(value));
   }
 
   private int run() throws IOException, InterruptedException {

@@ -101,8 +101,8 @@ final class CheckHistoryTest {
     assertThat(run(good(), "--html")).isEqualTo(CheckHistory.BAD);
     assertThat(run(good(), "--picture", "x")).isEqualTo(CheckHistory.BAD);
     assertThat(err.toString(UTF_8))
-        .contains("arguments: expected a file", "--picture: not an option")
-        .contains("usage: FILE... [--html OUT]");
+        .contains("FILE: missing", "--html: missing", "--picture: unknown option")
+        .contains("usage: quorate history --help");
     assertThat(out.size()).isZero();
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.testkit.linearizability;
 
+import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.testkit.linearizability.Operation.Outcome;
 import io.quorate.testkit.linearizability.Verdict.Linearizable;
 import io.quorate.testkit.linearizability.Verdict.Undecided;
@@ -7,9 +9,7 @@ import io.quorate.testkit.linearizability.Verdict.Violation;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -63,30 +63,18 @@ public final class CheckHistory {
    */
   static int run(
       String[] args, PrintStream out, PrintStream err, Linearizability<?> linearizability) {
-    try {
-      List<Path> files = new ArrayList<>();
-      Path html = null;
-      for (int i = 0; i < args.length; i++) {
-        if (!args[i].startsWith("--")) {
-          files.add(Path.of(args[i]));
-        } else if (args[i].equals("--html") && i + 1 < args.length && html == null) {
-          i++;
-          html = Path.of(args[i]);
-        } else {
-          throw new IllegalArgumentException(args[i] + ": not an option (expected: --html OUT)");
-        }
-      }
-      if (files.isEmpty()) {
-        throw new IllegalArgumentException("arguments: expected a file");
-      }
-      return new CheckHistory(out, err, linearizability, html).run(files);
-    } catch (InvalidPathException e) {
-      err.println(e.getMessage());
-    } catch (IllegalArgumentException e) {
-      err.println(e.getMessage());
-      err.println("usage: FILE... [--html OUT]");
+    Usage usage = new Usage("history check");
+    if (usage.printHelpIfAsked(List.of(args), out)) {
+      return GOOD;
     }
-    return BAD;
+    try {
+      Arguments parsed = Arguments.parse(List.of(args), List.of("--html"), List.of()).eachOnce();
+      List<Path> files = parsed.expect("FILE...").stream().map(Path::of).toList();
+      Path html = parsed.value("--html").map(Path::of).orElse(null);
+      return new CheckHistory(out, err, linearizability, html).run(files);
+    } catch (IllegalArgumentException e) {
+      return usage.reject(e, err);
+    }
   }
 
   private int run(List<Path> files) {

@@ -2,6 +2,8 @@ package io.quorate.core.tx.log.file;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.wal.FileSystemDisk;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -56,16 +59,19 @@ public final class TransactionLogTool {
    * @return the exit code
    */
   static int run(String[] args, PrintStream out, PrintStream err) {
+    Usage usage = new Usage("txlog");
+    if (usage.printHelpIfAsked(List.of(args), out)) {
+      return GOOD;
+    }
     try {
-      boolean list = args.length == 2 && args[0].equals("list");
-      if (!list && !(args.length == 3 && args[0].equals("show"))) {
-        throw new IllegalArgumentException("arguments: expected list DIR, or show DIR TX");
-      }
-      @Nullable TxId wanted = list ? null : new TxId(args[2]);
-      return new TransactionLogTool(out, Path.of(args[1])).run(wanted);
+      Arguments parsed = Arguments.parse(List.of(args), List.of(), List.of());
+      boolean list = parsed.subcommand("list", "show").equals("list");
+      List<String> words =
+          list ? parsed.expect("command", "DIR") : parsed.expect("command", "DIR", "TX");
+      @Nullable TxId wanted = list ? null : new TxId(words.get(2));
+      return new TransactionLogTool(out, Path.of(words.get(1))).run(wanted);
     } catch (IllegalArgumentException e) {
-      err.println(e.getMessage());
-      err.println("usage: list DIR | show DIR TX");
+      return usage.reject(e, err);
     } catch (WalException e) {
       err.println(e.getMessage());
     }

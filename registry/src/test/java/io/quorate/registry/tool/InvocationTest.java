@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class ArgumentsTest {
-  private static Arguments parse(Map<String, String> environment, String... arguments) {
-    return Arguments.parse(arguments, environment);
+class InvocationTest {
+  private static Invocation parse(Map<String, String> environment, String... arguments) {
+    return Invocation.parse(arguments, environment);
   }
 
   @Test
   void options_may_stand_anywhere() {
-    Arguments parsed =
+    Invocation parsed =
         parse(Map.of(), "--json", "show", "--etcd", "http://a:1,b:2", "orders", "--namespace", "x");
     assertThat(parsed.words()).containsExactly("show", "orders");
     assertThat(parsed.isJson()).isTrue();

@@ -2,22 +2,22 @@ package io.quorate.registry.tool;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
+import io.quorate.core.internal.cli.Arguments;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.RegistryConfig;
 import java.io.File;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * What the command line says, and the environment where it says nothing: etcdctl's variables, so
- * that an operator who has set it up need not repeat that.
+ * The command line of the registry tool. Missing options are taken from etcdctl's environment
+ * variables, so that an operator need not repeat them.
  *
  * @param words the command
  */
-record Arguments(List<String> words, boolean isJson, EtcdAddress etcd, RegistryConfig config) {
+record Invocation(List<String> words, boolean isJson, EtcdAddress etcd, RegistryConfig config) {
 
   private static final Map<String, String> OPTIONS =
       Map.of(
@@ -33,7 +33,7 @@ record Arguments(List<String> words, boolean isJson, EtcdAddress etcd, RegistryC
    *
    * @throws IllegalArgumentException if they are wrong
    */
-  static Arguments parse(String[] arguments, Map<String, String> environment) {
+  static Invocation parse(String[] arguments, Map<String, String> environment) {
     Map<String, String> options = new HashMap<>();
     OPTIONS.forEach(
         (option, variable) -> {
@@ -42,24 +42,17 @@ record Arguments(List<String> words, boolean isJson, EtcdAddress etcd, RegistryC
             options.put(option, value);
           }
         });
-    List<String> words = new ArrayList<>();
-    boolean isJson = false;
-    for (int i = 0; i < arguments.length; i++) {
-      if (arguments[i].equals("--json")) {
-        isJson = true;
-      } else if (OPTIONS.containsKey(arguments[i]) && i + 1 < arguments.length) {
-        options.put(arguments[i], arguments[++i]);
-      } else if (arguments[i].startsWith("--")) {
-        throw new IllegalArgumentException(
-            "%s (expected: an option of --help, with its value)".formatted(arguments[i]));
-      } else {
-        words.add(arguments[i]);
-      }
-    }
+    Arguments parsed = Arguments.parse(List.of(arguments), OPTIONS.keySet(), List.of("--json"));
+    OPTIONS
+        .keySet()
+        .forEach(option -> parsed.value(option).ifPresent(value -> options.put(option, value)));
     RegistryConfig config = RegistryConfig.defaults();
     String namespace = options.get("--namespace");
-    return new Arguments(
-        words, isJson, etcd(options), namespace == null ? config : config.namespace(namespace));
+    return new Invocation(
+        parsed.operands(),
+        parsed.isOn("--json"),
+        etcd(options),
+        namespace == null ? config : config.namespace(namespace));
   }
 
   private static EtcdAddress etcd(Map<String, String> options) {
