@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each subject of {@code tx} opens, commits and closes; money that it moves is moved in both. */
 @Timeout(300)
+@Tag("long")
 final class TransactionsTest {
   private static final int TRANSACTIONS = 5;
   private static final Duration LIMIT = Duration.ofMinutes(2);

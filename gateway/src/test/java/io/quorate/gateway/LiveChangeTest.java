@@ -45,12 +45,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes and failures behind a gateway that is asked 2,000 times a second. */
 @Timeout(120)
+@Tag("integration")
 class LiveChangeTest {
   private static final int CHANGES = 100;
   private static final int CALLS_BETWEEN = 50;

@@ -18,6 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of the operations manual as they are printed, on processes under load. */
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 final class ManualTest {
   private static final Pattern PART = Pattern.compile("(?ms)^#+ ([^\\n]+)$|^```sh\\n(.*?)^```$");
   private static final int NODES = 11;

@@ -15,6 +15,7 @@ import io.quorate.raft.transport.grpc.GrpcTransportConfig;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ class MemoryCeilingTest {
         .logTo(directory.resolve("node-" + node + ".log"));
   }
 
+  @Tag("long")
   @Test
   @Timeout(180)
   void a_leader_under_full_load_stays_under_its_ceiling_while_a_follower_stands_still()

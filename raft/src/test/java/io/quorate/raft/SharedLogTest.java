@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +90,7 @@ final class SharedLogTest {
         .sum();
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @CsvSource({"joined,0", "joined,900000", "failing,900000", "unjoined,0", "unjoined,900000"})
   void a_quiet_group_pins_nothing_and_keeps_its_state(String kind, int bytes) {

@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With an etcd that wants to know who calls. */
 @Timeout(120)
+@Tag("integration")
 class AuthenticationTest {
   @Test
   void r17_all_calls_share_one_authentication(@TempDir Path directory) throws Exception {

@@ -26,7 +26,7 @@ abstract class World implements AutoCloseable {
     INSTALLED;
 
     /**
-     * Makes one; without an installed etcd the test is skipped.
+     * Creates one.
      *
      * @param directory for its data
      */

@@ -11,6 +11,7 @@ import org.jetbrains.lincheck.datastructures.Options;
 import org.jetbrains.lincheck.datastructures.StressOptions;
 import org.jetbrains.lincheck.datastructures.Validate;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * after the other. Lincheck tries the orders of their single reads and writes.
  */
 @Order(0) // Lincheck changes all classes of the JVM: before others have loaded many.
+@Tag("long")
 class LockFreePartsTest {
   private static final long NOW = 0;
   private static final Duration PAUSE = Duration.ofSeconds(1);

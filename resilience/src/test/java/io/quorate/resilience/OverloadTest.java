@@ -3,11 +3,13 @@ package io.quorate.resilience;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Real servers with more calls than they can handle, in virtual time. */
 @Timeout(60)
+@Tag("integration")
 class OverloadTest {
   private static final Duration FAST = Duration.ofMillis(10);
   private static final Duration SLOW = FAST.multipliedBy(10);

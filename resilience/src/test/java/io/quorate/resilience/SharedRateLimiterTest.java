@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import redis.clients.jedis.RedisClient;
 
 /** One limit for several clients of an installed Redis. */
 @Timeout(60)
+@Tag("integration")
 class SharedRateLimiterTest {
   static final int RATE = 200;
   static final int BURST = 20;

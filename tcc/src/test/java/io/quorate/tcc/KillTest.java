@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Coordinators are killed by {@code kill -9} while they move money between two databases. How many:
  * {@code -Dquorate.tcc.kills=500}.
  */
+@Tag("long")
 class KillTest {
   private static final int KILLS = Integer.getInteger("quorate.tcc.kills", 24);
   private static final long MONEY = 10_000;

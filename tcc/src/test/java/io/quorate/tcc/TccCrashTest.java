@@ -13,6 +13,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -63,6 +64,7 @@ class TccCrashTest {
     }
   }
 
+  @Tag("long")
   @Test
   void a_transfer_between_two_databases_survives_every_pair_of_faults() throws Exception {
     Reservation<String> debit = move("bank-a", Move.from("alice", 300));
@@ -70,6 +72,7 @@ class TccCrashTest {
     report(of(debit, credit).exhaust(), 8_000);
   }
 
+  @Tag("integration")
   @Test
   void a_transfer_between_three_databases_survives_every_fault_and_many_pairs() throws Exception {
     Reservation<String> debit = move("bank-a", Move.from("alice", 300));

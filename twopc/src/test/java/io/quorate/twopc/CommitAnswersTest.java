@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -82,6 +83,7 @@ class CommitAnswersTest {
     assertThat(banks.cents(banks.a)).isEqualTo(90);
   }
 
+  @Tag("integration")
   @Test
   void coordinator_and_log_close_beside_a_database_that_hangs() throws Exception {
     var log =

@@ -25,6 +25,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 @Tag("trap-6")
 @Tag("trap-7")
 @Tag("trap-8")
+@Tag("long")
 class CoordinatorKillTest {
   private static final int KILLS = Integer.getInteger("quorate.kills", 12);
 

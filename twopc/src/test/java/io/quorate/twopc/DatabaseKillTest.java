@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dquorate.kills=N} times.
  */
 @Tag("trap-36")
+@Tag("long")
 class DatabaseKillTest {
   private static final int KILLS = Integer.getInteger("quorate.kills", 6);
   private static final int THREADS = 4;

@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -56,12 +57,6 @@ class SharedSessionTest {
         (select count(*) from pg_prepared_statements where from_sql))
       """;
 
-  private String url(PGSimpleDataSource database, boolean hasPooler) throws Exception {
-    return hasPooler
-        ? opened.add(InstalledServer.pgBouncer(directory, database)).url
-        : database.getURL();
-  }
-
   private static void change(Connection connection, String how) throws SQLException {
     switch (how) {
       case "schema" -> connection.setSchema("tenant");
@@ -76,10 +71,21 @@ class SharedSessionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"HIKARI,false", "AGROAL,false", "HIKARI,true", "AGROAL,true"})
-  void nothing_of_a_transaction_stays_in_its_session(Pool kind, boolean hasPooler)
-      throws Exception {
-    DataSource pool = opened.add(kind.of(url(Postgres.shared().newDatabase(), hasPooler), 1));
+  @CsvSource({"HIKARI", "AGROAL"})
+  void nothing_of_a_transaction_stays_in_its_session(Pool kind) throws Exception {
+    assertNothingStays(kind, Postgres.shared().newDatabase().getURL());
+  }
+
+  @Tag("integration")
+  @ParameterizedTest
+  @CsvSource({"HIKARI", "AGROAL"})
+  void nothing_stays_in_a_session_behind_pgbouncer(Pool kind) throws Exception {
+    assertNothingStays(
+        kind, opened.add(PgBouncer.start(directory, Postgres.shared().newDatabase())).url);
+  }
+
+  private void assertNothingStays(Pool kind, String url) throws Exception {
+    DataSource pool = opened.add(kind.of(url, 1));
     Banks banks =
         opened.add(
             new Banks(
@@ -171,12 +177,18 @@ class SharedSessionTest {
         new byte[1]);
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @CsvSource({"never,read committed", "never,serializable", "always,serializable"})
   void the_log_sets_nothing_for_other_clients_of_a_pooler(String autosave, String isolation)
       throws Exception {
     DataSource pool =
-        opened.add(Pool.HIKARI.of(url(database(isolation), true) + "&autosave=" + autosave, 3));
+        opened.add(
+            Pool.HIKARI.of(
+                opened.add(PgBouncer.start(directory, database(isolation))).url
+                    + "&autosave="
+                    + autosave,
+                3));
     List<String> before = Sql.texts(pool, SESSION);
     JdbcTransactionLog log = log(pool);
     log.append(log.acquire("ann", Duration.ofMinutes(1)), List.of(begin("a")));

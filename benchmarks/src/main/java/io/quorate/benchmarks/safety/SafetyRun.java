@@ -4,6 +4,7 @@ import io.quorate.benchmarks.kit.Database;
 import io.quorate.benchmarks.run.ClassPaths;
 import io.quorate.benchmarks.run.PostgresServer;
 import io.quorate.benchmarks.run.SubjectSpec;
+import io.quorate.harness.MariaDb;
 import io.quorate.harness.ProcessGroup;
 import io.quorate.harness.WorkDirectory;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Plays every trap with every subject, one after the other, each on new databases. */
@@ -71,21 +71,19 @@ public final class SafetyRun {
     if (trap.second() != Trap.Second.MARIADB) {
       return play(trap, subject, null);
     }
-    Optional<Path> program = MariaServer.program();
-    if (program.isEmpty()) {
+    if (!MariaDb.isInstalled()) {
       return new Finding(
           subject.name(),
           trap.name(),
           Finding.Verdict.SKIPPED,
           "there is no MariaDB server on this machine (expected: mariadbd, on the path)");
     }
-    try (MariaServer mariadb =
-        MariaServer.start(program.get(), work.resolve("mariadb"), processes)) {
+    try (MariaDb mariadb = MariaDb.start(work.resolve("mariadb"))) {
       return play(trap, subject, mariadb);
     }
   }
 
-  private Finding play(Trap trap, SubjectSpec subject, @Nullable MariaServer mariadb)
+  private Finding play(Trap trap, SubjectSpec subject, @Nullable MariaDb mariadb)
       throws IOException, InterruptedException, SQLException {
     Path directory = WorkDirectory.emptied(work.resolve("trial"));
     Path log = work.resolve(trap.name() + "-" + subject.name().replaceAll("\\W+", "-") + ".log");
@@ -121,7 +119,7 @@ public final class SafetyRun {
       Database first,
       Database second,
       Path directory,
-      @Nullable MariaServer mariadb)
+      @Nullable MariaDb mariadb)
       throws SQLException {
     Bank bank = Bank.postgres(first.url(), first.user());
     if (mariadb != null) {
@@ -129,9 +127,9 @@ public final class SafetyRun {
       return new Stage.Place(
           wire,
           first,
-          MariaServer.url(SECOND, wire.port()),
+          MariaDb.url(SECOND, wire.port()),
           bank,
-          Bank.mariadb(MariaServer.url(SECOND, mariadb.port()), first.user()));
+          Bank.mariadb(MariaDb.url(SECOND, mariadb.port()), first.user()));
     }
     Database seen =
         new Database(

@@ -21,12 +21,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A small run of every library: whether the figures are complete and right, not how good. */
 @Timeout(300)
+@Tag("long")
 final class DiscoveryRunTest {
   private static final int INSTANCES = 3;
   private static final int REQUESTS = 300;

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each subject on a database leaves there what it claims to have made durable. */
 @Timeout(180)
+@Tag("long")
 final class PeersTest {
   private static final int SAGAS = 5;
   private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * applied every proposal. Those with a disk leave one file tree for each node.
  */
 @Timeout(180)
+@Tag("long")
 final class RaftPeersTest {
   private static final long PROPOSALS = 200;
   private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The whole way, with real processes and subjects whose behaviour is known. */
 @Timeout(120)
+@Tag("integration")
 final class SideBySideTest {
   private static final SubjectSpec SHORT =
       SubjectSpec.ours("short", TrialSubjects.Pause.class, Map.of("micros", "500"));

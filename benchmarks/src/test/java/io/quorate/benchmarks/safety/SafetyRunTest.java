@@ -14,12 +14,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The traps snap: at somebody who commits one database after the other, and not at ours. */
 @Timeout(300)
+@Tag("long")
 final class SafetyRunTest {
   private static final SubjectSpec OURS =
       SubjectSpec.ours(

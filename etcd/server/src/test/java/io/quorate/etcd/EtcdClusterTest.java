@@ -15,6 +15,7 @@ import io.quorate.etcd.api.RangeRequest;
 import io.quorate.etcd.api.StatusRequest;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,7 @@ class EtcdClusterTest {
     }
   }
 
+  @Tag("integration")
   @Test
   void a_node_without_a_majority_refuses_to_write() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(3)) {

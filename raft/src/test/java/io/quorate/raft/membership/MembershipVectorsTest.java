@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What etcd's raft library expects of changes to a configuration. */
+@Tag("integration")
 class MembershipVectorsTest {
   private static final Map<MembershipException.Rule, String> ETCD_SAYS =
       Map.of(

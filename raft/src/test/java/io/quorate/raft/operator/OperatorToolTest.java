@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -187,12 +188,14 @@ final class OperatorToolTest {
     assertThat(run("add @1 --node 2 --at @2 --learner")).isEqualTo("0 node 2 is a learner");
   }
 
+  @Tag("integration")
   @Test
   void a_learner_that_is_late_with_its_answer_is_asked_again_before_a_refusal() {
     startWithLearner();
     assertThat(runWhileLate(2, 1, "promote @1 --node 2")).isEqualTo("0 node 2 is a voter");
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @CsvSource({"remove @1 --node 2, 0 node 2 is removed", "transfer @1 --node 3, 0 node 3 leads"})
   void a_voter_that_is_late_with_its_answer_is_asked_again_before_a_refusal(
@@ -201,6 +204,7 @@ final class OperatorToolTest {
     assertThat(runWhileLate(3, 1, command)).startsWith(printed);
   }
 
+  @Tag("integration")
   @Test
   void a_leader_that_is_late_with_its_answer_is_asked_again_before_a_drop_is_refused() {
     startWithLearner();

@@ -8,9 +8,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What etcd's raft library expects of majorities and joint quorums. */
+@Tag("integration")
 class QuorumVectorsTest {
 
   @Test

@@ -12,6 +12,7 @@ import io.quorate.testkit.disk.Choices;
 import io.quorate.testkit.disk.SimDisk;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The disk gives back something else than it was given. */
@@ -204,6 +205,7 @@ class StoreRotTest {
     assertThat(StoreWorld.logOf(whole.group(1))).isEqualTo(world.group(1).log);
   }
 
+  @Tag("integration")
   @Test
   void a_flip_of_any_byte_of_the_log_or_a_slot_loses_no_hard_state_and_tells_no_lie()
       throws Exception {

@@ -7,6 +7,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A group of an earlier release that becomes one of this release, node by node, under load. */
 @Timeout(300)
+@Tag("long")
 final class RollingUpgradeTest {
   /** How many commands are acknowledged before the next step. */
   private static final int COMMANDS = 200;

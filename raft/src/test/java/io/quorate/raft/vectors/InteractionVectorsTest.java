@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>Both tables name every file; one that deviates less or more than they say fails.
  */
+@Tag("integration")
 class InteractionVectorsTest {
   private static final String EQUAL = "equal";
   private static final String JOINT =

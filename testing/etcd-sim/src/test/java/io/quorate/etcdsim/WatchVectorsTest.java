@@ -23,11 +23,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Histories from the tests of etcd's own checker, with its verdicts. */
+@Tag("integration")
 class WatchVectorsTest {
   private static final Map<String, Guarantee> VERDICTS =
       Map.of(

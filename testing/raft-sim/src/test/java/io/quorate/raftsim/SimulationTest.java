@@ -9,6 +9,7 @@ import io.quorate.raftsim.net.NetworkHabits;
 import io.quorate.raftsim.node.NodeHabits;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whole groups, by seed. */
@@ -20,6 +21,7 @@ final class SimulationTest {
         .realStores(seed % 6 == 5);
   }
 
+  @Tag("integration")
   @Test
   void nothing_is_violated_whatever_goes_wrong() {
     Totals totals = Seeds.run(1, 160, 2, 10, SimulationTest::mixed);
@@ -100,6 +102,7 @@ final class SimulationTest {
     assertThat(totals.violations()).extracting(Violation::invariant).contains("promises-kept");
   }
 
+  @Tag("long")
   @Test
   void faults_of_all_kinds_strike() {
     Totals totals = Seeds.run(1_000, 200, 2, 10, SimulationTest::mixed);

@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Holders of locks and members of etcd that are killed and suspended as processes. */
 @Timeout(120)
+@Tag("long")
 class ProcessesTest {
   @TempDir private Path directory;
 

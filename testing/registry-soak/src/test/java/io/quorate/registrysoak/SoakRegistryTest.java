@@ -3,11 +3,13 @@ package io.quorate.registrysoak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short soak with one kill of etcd and one of servers. */
+@Tag("long")
 class SoakRegistryTest {
   @Test
   @Timeout(300)

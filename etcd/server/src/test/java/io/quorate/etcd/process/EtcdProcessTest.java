@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,6 +136,7 @@ class EtcdProcessTest {
     assertThat(directory.resolve("new")).doesNotExist();
   }
 
+  @Tag("integration")
   @Test
   void clients_and_members_can_use_tls() throws Exception {
     scheme = "https";
@@ -247,6 +249,7 @@ class EtcdProcessTest {
     return RaftOperator.at(new PeerAddress("127.0.0.1", ports[3 * node + 1]));
   }
 
+  @Tag("integration")
   @Test
   @Timeout(180)
   void members_are_added_promoted_replaced_and_removed_by_etcdctl() throws Exception {
@@ -284,6 +287,7 @@ class EtcdProcessTest {
         .doesNotContain("n0");
   }
 
+  @Tag("integration")
   @Test
   @Timeout(240)
   void prometheus_has_data_for_the_dashboard_and_notices_failures() throws Exception {

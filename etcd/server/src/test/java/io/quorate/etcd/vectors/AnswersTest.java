@@ -30,10 +30,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Requests that are easy to answer wrongly, with the answers of etcd 3.4.23, in their order. */
+@Tag("integration")
 class AnswersTest {
   /**
    * The name of an answer, the call, and the request. Those without a name are preparations. The

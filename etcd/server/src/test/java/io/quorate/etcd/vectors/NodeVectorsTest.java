@@ -37,11 +37,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Sequences with watchers, renewals and times, each sent to a new node. */
+@Tag("integration")
 class NodeVectorsTest {
   private record Call(MethodDescriptor<?, ?> method, Message request) {}
 

@@ -28,10 +28,12 @@ import io.quorate.etcd.machine.Result;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Sequences of requests with the answers of etcd's own tests, on the replicated state alone. */
+@Tag("integration")
 class StateVectorsTest {
   private static final LeaseTable.Timer NO_TIMER =
       new LeaseTable.Timer() {

@@ -15,10 +15,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Queries and bodies of other transcoders. */
+@Tag("integration")
 class RequestVectorsTest {
   private static final JsonSettings SETTINGS = JsonSettings.defaults();
 

@@ -8,10 +8,12 @@ import io.quorate.gateway.internal.vectors.Vectors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Timeouts and status codes of other transcoders. */
+@Tag("integration")
 class StatusVectorsTest {
 
   @Test

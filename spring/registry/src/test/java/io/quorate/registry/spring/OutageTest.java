@@ -13,6 +13,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +81,7 @@ class OutageTest {
     }
   }
 
+  @Tag("integration")
   @Test
   void calls_go_on_when_etcd_is_killed() throws IOException {
     EtcdNode etcd = EtcdNode.temporary();

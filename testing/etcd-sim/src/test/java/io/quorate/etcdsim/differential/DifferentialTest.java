@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The same random programs for the etcd of this machine and for ours. {@code -Dprograms=N} sets how
  * many, {@code -Dfrom=SEED} where they begin.
  */
+@Tag("integration")
 class DifferentialTest {
   /** Then both begin with an empty state again. */
   private static final int PROGRAMS_OF_ONE_SERVER = 200;

@@ -1,15 +1,36 @@
 package io.quorate.testkit.barrier;
 
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import io.quorate.harness.MariaDb;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 
-/** The barrier on a MariaDB that is there already, named by a system property. */
-@EnabledIfSystemProperty(
-    named = "quorate.mariadb.url",
-    matches = ".+",
-    disabledReason = "no MariaDB: name one by -Dquorate.mariadb.url=jdbc:mariadb://…")
+/** The barrier on the installed MariaDB, or the one that {@code -Dquorate.mariadb.url} names. */
+@Tag("integration")
 final class MariaDbBarrierTest extends MariaDbBarrier {
+  private static @Nullable MariaDb server;
+  private static String url = System.getProperty("quorate.mariadb.url", "");
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    if (url.isEmpty()) {
+      server = MariaDb.start(directory.resolve("data"));
+      url = server.create("bank");
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    if (server != null) {
+      server.close();
+    }
+  }
+
   @Override
   protected String url() {
-    return System.getProperty("quorate.mariadb.url");
+    return url;
   }
 }

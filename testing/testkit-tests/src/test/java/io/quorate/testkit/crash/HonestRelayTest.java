@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A protocol that keeps the rules survives everything, and everything really happened to it. */
@@ -38,6 +39,7 @@ final class HonestRelayTest {
         .isEqualTo(allBut(Fault.SLOW, Fault.PUT_ASIDE));
   }
 
+  @Tag("integration")
   @Test
   void two_branches_in_a_row_survive_every_triple_of_faults() {
     CrashReport report = of(Relay.chain("a", "b")).faultsMax(3).exhaust();

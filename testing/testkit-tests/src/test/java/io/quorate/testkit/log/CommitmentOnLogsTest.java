@@ -11,6 +11,7 @@ import io.quorate.testkit.crash.CrashReport;
 import io.quorate.testkit.crash.Fault;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * of three branches takes minutes: {@code -Dquorate.branches=3}.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("integration")
 class CommitmentOnLogsTest {
   private static final List<Fault> DEATHS = List.of(Fault.CRASH, Fault.PAUSE);
   private static final int BRANCHES_MAX = Integer.getInteger("quorate.branches", 2);

@@ -84,6 +84,7 @@ class BitRotTest {
         .anyMatch(each -> position >= each.start() + 48 && position < each.end() - 9);
   }
 
+  @Tag("long")
   @Test
   @Tag("trap-10")
   void a_flipped_bit_in_a_sealed_log_is_rotten_or_harmless_and_nothing_false_is_delivered() {
@@ -96,6 +97,7 @@ class BitRotTest {
     assertThat(verdicts.get(Verdict.ROTTEN)).isGreaterThan(3000);
   }
 
+  @Tag("long")
   @Test
   void a_flipped_bit_in_an_acknowledged_batch_that_nothing_testifies_for_is_suspect() {
     WalWorld world = written(false);

@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two nodes with a connection between them, and what becomes of it. */
+@Tag("long")
 final class NamespaceLinksTest {
   /** How long a cut link is listened to in vain: a lie is quicker. */
   private static final int SILENT_MILLIS = 200;

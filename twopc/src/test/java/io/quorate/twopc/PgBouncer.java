@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.sql.DriverManager;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** A database server that is installed on this machine, on loopback. */
-final class InstalledServer implements AutoCloseable {
+/** The installed PgBouncer, on loopback. */
+final class PgBouncer implements AutoCloseable {
   final String url;
   private final ChildProcess process;
 
-  private InstalledServer(String url, Path directory, Command command) throws Exception {
+  private PgBouncer(String url, Path directory, Command command) throws Exception {
     this.url = url;
     process = command.redirectTo(directory.resolve("output")).start();
     process.awaitReady(
@@ -24,24 +24,8 @@ final class InstalledServer implements AutoCloseable {
         });
   }
 
-  static InstalledServer mariaDb(Path directory) throws Exception {
-    int port = Ports.reserve();
-    return new InstalledServer(
-        "jdbc:mariadb://127.0.0.1:" + port + "/bank?user=root&sslMode=disable",
-        directory,
-        Installed.command(
-            "mariadbd",
-            "--no-defaults",
-            "--skip-grant-tables",
-            "--bind-address=127.0.0.1",
-            "--port=" + port,
-            "--datadir=" + Files.createDirectories(directory.resolve("data/bank")).getParent(),
-            "--socket=socket",
-            "--user=" + System.getProperty("user.name")));
-  }
-
   /** Transaction pooling with a single session, which all clients therefore share. */
-  static InstalledServer pgBouncer(Path directory, PGSimpleDataSource database) throws Exception {
+  static PgBouncer start(Path directory, PGSimpleDataSource database) throws Exception {
     int port = Ports.reserve();
     Path file =
         Files.writeString(
@@ -64,7 +48,7 @@ final class InstalledServer implements AutoCloseable {
                     database.getDatabaseName(),
                     port,
                     System.getProperty("user.name").equals("root") ? "user = nobody" : ""));
-    return new InstalledServer(
+    return new PgBouncer(
         "jdbc:postgresql://127.0.0.1:" + port + "/bank?user=postgres&prepareThreshold=0",
         directory,
         Installed.command("pgbouncer", file));

@@ -1,0 +1,452 @@
+package io.quorate.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.Attributes;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.quorate.etcd.EtcdFake;
+import io.quorate.etcd.api.KVGrpc;
+import io.quorate.etcd.api.RangeRequest;
+import io.quorate.etcd.api.RangeResponse;
+import io.quorate.registry.grpc.RegistryNameResolverProvider;
+import io.quorate.registry.grpc.ServerDrain;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Channels to real servers on the loopback interface, with the fake etcd and an installed one. */
+@Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
+abstract class ChannelScenarios {
+  private final AutoCloseable etcd;
+  private final Runnable killEtcd;
+  private final Registry registry;
+  private final List<Server> servers = new ArrayList<>();
+  private final List<ManagedChannel> channels = new ArrayList<>();
+  private volatile boolean isOver;
+
+  /** How many were ever made to the servers. */
+  private final AtomicInteger connections = new AtomicInteger();
+
+  ChannelScenarios(boolean isInstalled, Path directory) throws IOException {
+    Channel channel;
+    if (isInstalled) {
+      InstalledEtcd installed = new InstalledEtcd(directory);
+      etcd = installed;
+      killEtcd = installed::kill;
+      channel = installed.channel();
+    } else {
+      EtcdFake fake = EtcdFake.start();
+      Faults connection = new Faults();
+      etcd = fake;
+      killEtcd = connection::kill;
+      channel = ClientInterceptors.intercept(fake.channel(), connection);
+    }
+    registry = Registry.connect(EtcdAddress.of(channel));
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    isOver = true;
+    channels.forEach(ManagedChannel::shutdownNow);
+    registry.close();
+    servers.forEach(Server::shutdownNow);
+    etcd.close();
+  }
+
+  /** Starts a server that answers with its number, and registers it. */
+  private Registration serve(int number, String version) throws IOException {
+    return serve(number, version, new ServerDrain());
+  }
+
+  private Registration serve(int number, String version, ServerDrain drain) throws IOException {
+    return serve(
+        version,
+        drain,
+        caller -> {
+          caller.onNext(RangeResponse.newBuilder().setCount(number).build());
+          caller.onCompleted();
+        });
+  }
+
+  private Registration serve(
+      String version, ServerDrain drain, Consumer<StreamObserver<RangeResponse>> answer)
+      throws IOException {
+    Server server =
+        Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+            .addStreamTracerFactory(drain)
+            .addTransportFilter(
+                new ServerTransportFilter() {
+                  @Override
+                  public Attributes transportReady(Attributes attributes) {
+                    connections.incrementAndGet();
+                    return attributes;
+                  }
+                })
+            .addService(
+                new KVGrpc.KVImplBase() {
+                  @Override
+                  public void range(RangeRequest request, StreamObserver<RangeResponse> caller) {
+                    answer.accept(caller);
+                  }
+                })
+            .build()
+            .start();
+    servers.add(server);
+    Registration registration =
+        registry.register(
+            Instance.of("orders", "127.0.0.1")
+                .port(Instance.GRPC, server.getPort())
+                .metadata("version", version));
+    registration.published().join();
+    return registration;
+  }
+
+  private KVGrpc.KVBlockingStub client(String target) {
+    // #region channel
+    ManagedChannel channel =
+        Grpc.newChannelBuilder(target, InsecureChannelCredentials.create())
+            .setNameResolverArg(RegistryNameResolverProvider.REGISTRY, registry)
+            .build();
+    // #endregion
+    channels.add(channel);
+    return KVGrpc.newBlockingStub(channel);
+  }
+
+  private static long call(KVGrpc.KVBlockingStub client) {
+    return client
+        .withWaitForReady()
+        .withDeadlineAfter(60, TimeUnit.SECONDS)
+        .range(RangeRequest.getDefaultInstance())
+        .getCount();
+  }
+
+  private static void awaitAnswers(KVGrpc.KVBlockingStub client, Long... numbers) {
+    Set<Long> answered = new TreeSet<>();
+    while (!answered.equals(Set.of(numbers))) {
+      answered.clear();
+      for (int i = 0; i < 50; i++) {
+        answered.add(call(client));
+      }
+    }
+  }
+
+  /** Clients that call all the time, each at most so often; completes with the number of calls. */
+  private CompletableFuture<Long> load(int clients, Duration between) {
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    List<CompletableFuture<Long>> all =
+        Stream.generate(() -> client("registry:///orders"))
+            .limit(clients)
+            .map(client -> CompletableFuture.supplyAsync(() -> calls(client, between), threads))
+            .toList();
+    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+        .thenApply(done -> all.stream().mapToLong(CompletableFuture::join).sum())
+        .whenComplete((sum, failed) -> threads.shutdown());
+  }
+
+  private long calls(KVGrpc.KVBlockingStub client, Duration between) {
+    long count = 0;
+    while (!isOver || count < 2) {
+      var unused = client.range(RangeRequest.getDefaultInstance());
+      count++;
+      LockSupport.parkNanos(between.toNanos());
+    }
+    return count;
+  }
+
+  @Test
+  void calls_go_to_all_servers_that_take_them() throws Exception {
+    serve(1, "1");
+    Registration second = serve(2, "1");
+    KVGrpc.KVBlockingStub client = client("registry:///orders");
+    awaitAnswers(client, 1L, 2L);
+    serve(3, "2");
+    awaitAnswers(client, 1L, 2L, 3L);
+    second.update(instance -> instance.status(Instance.Status.DRAINING));
+    awaitAnswers(client, 1L, 3L);
+    awaitAnswers(client("registry:///orders?version=2"), 3L);
+  }
+
+  @Test
+  void r1_no_call_fails_when_etcd_is_killed() throws Exception {
+    serve(1, "1");
+    serve(2, "1");
+    ServiceView view = registry.view("orders");
+    view.when(seen -> seen.serving().size() == 2).join();
+    CompletableFuture<Long> calls = load(50, Duration.ofMillis(20));
+    KVGrpc.KVBlockingStub client = client("registry:///orders");
+    awaitAnswers(client, 1L, 2L);
+    killEtcd.run();
+    while (!(view.current().freshness() instanceof Freshness.Stale)) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    awaitAnswers(client, 1L, 2L);
+    assertThat(view.current().serving()).hasSize(2);
+    isOver = true;
+    assertThat(calls.join()).isGreaterThan(50);
+  }
+
+  /** About 500 calls a second, where the machine is fast enough. */
+  @Test
+  void b1_no_call_fails_while_all_servers_are_replaced() throws Exception {
+    List<ServerDrain> drains = new ArrayList<>();
+    List<Registration> registrations = new ArrayList<>();
+    for (int number = 0; number < 3; number++) {
+      drains.add(new ServerDrain());
+      registrations.add(serve(number, "1", drains.get(number)));
+    }
+    awaitAnswers(client("registry:///orders"), 0L, 1L, 2L);
+    CompletableFuture<Long> calls = load(10, Duration.ofMillis(20));
+    for (int number = 0; number < 3; number++) {
+      serve(number + 3, "2");
+      drains.get(number).end(registrations.get(number), servers.get(number));
+    }
+    awaitAnswers(client("registry:///orders"), 3L, 4L, 5L);
+    isOver = true;
+    assertThat(calls.join()).isGreaterThan(100);
+  }
+
+  /** Returns the share of calls that a server gets, of those after the first ones. */
+  private double share(AtomicInteger calls) {
+    KVGrpc.KVBlockingStub client = client("registry:///orders");
+    int first = 100;
+    int others = 500;
+    int before = 0;
+    for (int i = 0; i < first + others; i++) {
+      if (i == first) {
+        before = calls.get();
+      }
+      try {
+        var unused =
+            client
+                .withDeadlineAfter(200, TimeUnit.MILLISECONDS)
+                .range(RangeRequest.getDefaultInstance());
+      } catch (StatusRuntimeException ofThatServer) {
+        // It is what this is about.
+      }
+    }
+    return (double) (calls.get() - before) / others;
+  }
+
+  @Test
+  void b4_a_server_that_fails_at_once_attracts_no_calls() throws Exception {
+    AtomicInteger calls = new AtomicInteger();
+    for (int number = 1; number <= 4; number++) {
+      serve(number, "1");
+    }
+    serve(
+        "1",
+        new ServerDrain(),
+        caller -> {
+          calls.incrementAndGet();
+          caller.onError(Status.UNAVAILABLE.asException());
+        });
+    assertThat(share(calls)).isLessThan(0.05);
+  }
+
+  @Test
+  void b5_a_server_that_hangs_gets_few_calls() throws Exception {
+    AtomicInteger calls = new AtomicInteger();
+    for (int number = 1; number <= 4; number++) {
+      serve(number, "1");
+    }
+    serve("1", new ServerDrain(), caller -> calls.incrementAndGet());
+    assertThat(share(calls)).isLessThan(0.05);
+  }
+
+  @Test
+  void b6_of_servers_that_all_fail_at_least_half_get_calls() throws Exception {
+    Set<Integer> called = ConcurrentHashMap.newKeySet();
+    for (int number = 1; number <= 5; number++) {
+      int its = number;
+      serve(
+          "1",
+          new ServerDrain(),
+          caller -> {
+            called.add(its);
+            caller.onError(Status.UNAVAILABLE.asException());
+          });
+    }
+    KVGrpc.KVBlockingStub client = client("registry:///orders");
+    while (connections.get() < 5) {
+      assertThatThrownBy(() -> client.range(RangeRequest.getDefaultInstance()))
+          .hasMessageStartingWith("UNAVAILABLE");
+    }
+    for (int round = 0; round < 5; round++) {
+      called.clear();
+      for (int i = 0; i < 200; i++) {
+        assertThatThrownBy(() -> client.range(RangeRequest.getDefaultInstance()))
+            .hasMessageStartingWith("UNAVAILABLE");
+      }
+      assertThat(called).hasSizeGreaterThanOrEqualTo(3);
+    }
+  }
+
+  private static final Map<String, ?> EJECTS_AT_ONCE =
+      Map.of(
+          "loadBalancingConfig",
+          List.of(
+              Map.of(
+                  "outlier_detection_experimental",
+                  Map.of(
+                      "interval",
+                      "0.1s",
+                      "baseEjectionTime",
+                      "5s",
+                      "maxEjectionPercent",
+                      100.0,
+                      "failurePercentageEjection",
+                      Map.of("minimumHosts", 1.0, "requestVolume", 1.0),
+                      "childPolicy",
+                      List.of(Map.of("registry_least_loaded", Map.of()))))));
+
+  /** gRPC's outlier detection remembers that server, and cannot take a new connection to it. */
+  @Test
+  void a_server_that_was_ejected_returns_after_it_had_left() throws Exception {
+    AtomicBoolean isWell = new AtomicBoolean();
+    Registration server =
+        serve(
+            "1",
+            new ServerDrain(),
+            caller -> {
+              if (isWell.get()) {
+                caller.onNext(RangeResponse.getDefaultInstance());
+                caller.onCompleted();
+              } else {
+                caller.onError(Status.UNAVAILABLE.withDescription("not well").asException());
+              }
+            });
+    ManagedChannel channel =
+        Grpc.newChannelBuilder("registry:///orders", InsecureChannelCredentials.create())
+            .setNameResolverArg(RegistryNameResolverProvider.REGISTRY, registry)
+            .setNameResolverArg(RegistryNameResolverProvider.SERVICE_CONFIG, EJECTS_AT_ONCE)
+            .build();
+    channels.add(channel);
+    KVGrpc.KVBlockingStub client = KVGrpc.newBlockingStub(channel);
+    while (!why(client).contains("eject")) {
+      assertThat(Thread.interrupted()).isFalse();
+    }
+    isWell.set(true);
+    server.update(now -> now.status(Instance.Status.DRAINING));
+    while (!why(client).contains("no instance takes calls")) {
+      assertThat(Thread.interrupted()).isFalse();
+    }
+    server.update(now -> now.status(Instance.Status.SERVING));
+    String why = why(client);
+    while (!why.isEmpty()) {
+      assertThat(why).startsWith("UNAVAILABLE");
+      why = why(client);
+    }
+  }
+
+  /** Why a call has failed; empty if it has not. */
+  private static String why(KVGrpc.KVBlockingStub client) {
+    try {
+      var unused = client.range(RangeRequest.getDefaultInstance());
+      return "";
+    } catch (StatusRuntimeException failed) {
+      return String.valueOf(failed.getMessage());
+    }
+  }
+
+  @Test
+  void a_name_without_an_address_is_named() {
+    String tooLong = "x".repeat(64);
+    registry.register(Instance.of("orders", tooLong).port(Instance.GRPC, 1)).published().join();
+    KVGrpc.KVBlockingStub client = client("registry:///orders");
+    assertThatThrownBy(() -> client.range(RangeRequest.getDefaultInstance()))
+        .hasMessageContaining("no address for [" + tooLong + "]");
+  }
+
+  @Test
+  void b7_b8_a_client_connects_to_fifty_servers_and_changes_end_no_connection() throws Exception {
+    List<Registration> registrations = new ArrayList<>();
+    for (int number = 1; number <= 60; number++) {
+      registrations.add(serve(number, "1"));
+    }
+    KVGrpc.KVBlockingStub client = client("registry:///orders");
+    while (connections.get() < 50) {
+      call(client);
+    }
+    registrations.forEach(each -> each.update(now -> now.weight(10).metadata("version", "2")));
+    ServiceView view = registry.view("orders");
+    view.when(now -> now.serving().stream().allMatch(each -> each.metadata().containsValue("2")))
+        .join();
+    for (int i = 0; i < 200; i++) {
+      call(client);
+    }
+    assertThat(connections).hasValue(50);
+  }
+
+  @Test
+  void b9_a_channel_may_be_there_before_its_service() throws Exception {
+    KVGrpc.KVBlockingStub client = client("registry:///orders");
+    assertThatThrownBy(() -> client.range(RangeRequest.getDefaultInstance()))
+        .hasMessage("UNAVAILABLE: orders: no instance takes calls (0 are registered)");
+    serve(1, "1");
+    assertThat(call(client)).isEqualTo(1);
+  }
+
+  @Test
+  void a_channel_can_have_timeouts_and_a_policy_of_its_own() throws Exception {
+    Registration registration = serve(1, "1");
+    servers.getFirst().shutdownNow().awaitTermination();
+    assertThat(registration.published()).isCompleted();
+    Map<String, ?> config =
+        Map.of(
+            "methodConfig",
+            List.of(Map.of("name", List.of(Map.of()), "timeout", "0.2s", "waitForReady", true)),
+            "loadBalancingConfig",
+            List.of(Map.of("round_robin", Map.of())));
+    ManagedChannel channel =
+        Grpc.newChannelBuilder("registry:///orders", InsecureChannelCredentials.create())
+            .setNameResolverArg(RegistryNameResolverProvider.REGISTRY, registry)
+            .setNameResolverArg(RegistryNameResolverProvider.SERVICE_CONFIG, config)
+            .build();
+    channels.add(channel);
+    // Without its own config the call would have no limit, and fail at once.
+    assertThatThrownBy(
+            () -> KVGrpc.newBlockingStub(channel).range(RangeRequest.getDefaultInstance()))
+        .hasMessageStartingWith("DEADLINE_EXCEEDED");
+  }
+
+  @Test
+  void targets_are_checked() {
+    for (String wrong : List.of("registry://host/orders", "registry:///a/b", "registry:///a?b")) {
+      assertThatThrownBy(() -> client(wrong).range(RangeRequest.getDefaultInstance()))
+          .as(wrong)
+          .hasMessageContaining("(expected: ");
+    }
+  }
+}

@@ -1,0 +1,293 @@
+package io.quorate.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.etcd.api.KVGrpc;
+import io.quorate.etcd.api.KeyValue;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Locks and elections, and what can happen to those who hold and want them. */
+@Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
+abstract class LockScenarios {
+  private static final String KEYS = "quorate/v1/locks/jobs/";
+
+  private final World.Kind kind;
+  private final World world;
+  private final Faults first = new Faults();
+  private final Faults second = new Faults();
+  private final Registry one;
+  private final Registry other;
+
+  LockScenarios(World.Kind kind, Path directory) throws IOException {
+    this.kind = kind;
+    world = kind.open(directory);
+    one = world.registry(first);
+    other = world.registry(second);
+  }
+
+  @AfterEach
+  void close() {
+    one.close();
+    other.close();
+    world.close();
+  }
+
+  private <T> T await(CompletableFuture<T> future) {
+    world.await(() -> assertThat(future).isCompleted());
+    return future.join();
+  }
+
+  /** One who waits, and whose key is there. */
+  private CompletableFuture<HeldLock> queue(Registry registry) {
+    int before = world.all(KEYS).size();
+    CompletableFuture<HeldLock> waiting = registry.lock("jobs");
+    world.await(() -> assertThat(world.all(KEYS)).hasSize(before + 1));
+    return waiting;
+  }
+
+  /** One that waits for late answers, and asks for the next lease at once. */
+  private Registry patient(Faults faults) {
+    return world.registry(
+        faults, world.config().timeout(Duration.ofMinutes(1)).spread(Duration.ZERO));
+  }
+
+  private KeyValue newest() {
+    return Collections.max(world.all(KEYS), Comparator.comparingLong(KeyValue::getCreateRevision));
+  }
+
+  private void assertLost(CompletableFuture<Long> write) {
+    world.await(() -> assertThat(write).isDone());
+    assertThat(write)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withCauseInstanceOf(LockLostException.class);
+  }
+
+  @Test
+  void one_owns_a_lock_and_its_token_grows() {
+    HeldLock held = await(one.lock("jobs"));
+    CompletableFuture<HeldLock> waiting = queue(other);
+    world.pass(world.ttl().plusSeconds(2));
+    assertThat(waiting).isNotDone();
+    assertThat(held.isHeld()).isTrue();
+    await(held.put("state", new byte[] {1}));
+    held.close();
+    assertThat(await(waiting).token()).isGreaterThan(held.token());
+    assertThat(held.isHeld()).isFalse();
+    assertLost(held.put("state", new byte[] {2}));
+    assertLost(held.delete("state"));
+  }
+
+  /** Its lease lives from when etcd has given it, not from when it was first asked for. */
+  @Test
+  void a_lock_that_was_asked_for_while_etcd_was_away_is_held() {
+    world.kill();
+    CompletableFuture<HeldLock> asked = one.lock("jobs");
+    world.pass(world.ttl().minusSeconds(1));
+    assertThat(asked).isNotDone();
+    world.restart();
+    HeldLock held = await(asked);
+    world.pass(world.ttl());
+    assertThat(held.isHeld()).isTrue();
+    assertThat(held.lost()).isNotDone();
+  }
+
+  @Test
+  void l1_a_waiter_that_gives_up_never_owns_the_lock() {
+    HeldLock held = await(one.lock("jobs"));
+    queue(other).cancel(false);
+    world.await(() -> assertThat(world.all(KEYS)).hasSize(1));
+    held.close();
+    world.await(() -> assertThat(world.all(KEYS)).isEmpty());
+
+    long before = second.count(KVGrpc.getTxnMethod());
+    second.loseAnswer(KVGrpc.getTxnMethod());
+    CompletableFuture<HeldLock> unanswered = other.lock("jobs");
+    world.await(() -> assertThat(second.count(KVGrpc.getTxnMethod())).isGreaterThan(before));
+    unanswered.cancel(false);
+    world.await(() -> assertThat(world.all(KEYS)).isEmpty());
+    assertThat(await(one.lock("jobs")).isHeld()).isTrue();
+  }
+
+  @Test
+  void l2_l4_the_lock_of_a_dead_owner_passes_on_and_its_writes_fail() {
+    HeldLock held = await(one.lock("jobs"));
+    CompletableFuture<HeldLock> waiting = queue(other);
+    first.suspend();
+    assertThat(await(waiting).token()).isGreaterThan(held.token());
+    assertThat(held.lost()).isCompletedWithValue("the lease was not renewed in time");
+    first.heal();
+    assertLost(held.put("state", new byte[1]));
+  }
+
+  @Test
+  void l3_a_waiter_whose_lease_has_ended_stands_at_the_end() {
+    HeldLock held = await(one.lock("jobs"));
+    CompletableFuture<HeldLock> waiting = queue(other);
+    second.kill();
+    world.await(() -> assertThat(world.all(KEYS)).hasSize(1));
+    CompletableFuture<HeldLock> later = queue(one);
+    second.heal();
+    world.await(() -> assertThat(world.all(KEYS)).hasSize(3));
+    held.close();
+    HeldLock next = await(later);
+    assertThat(waiting).isNotDone();
+    next.close();
+    assertThat(await(waiting).token()).isGreaterThan(next.token());
+  }
+
+  /** An answer about a key says nothing about the next one, which has another token. */
+  @Test
+  void a_late_answer_about_a_key_that_is_gone_gives_no_lock() {
+    assumeTrue(kind == World.Kind.VIRTUAL);
+    Faults faults = new Faults();
+    Registry late = patient(faults);
+    HeldLock another = await(late.lock("another"));
+    faults.hold(KVGrpc.getTxnMethod());
+    CompletableFuture<HeldLock> lock = late.lock("jobs");
+    world.pass(Duration.ofMillis(100));
+    faults.deliver(); // The key is there; now it looks for one before.
+    world.pass(Duration.ofMillis(100));
+    OutageHistoryTest.revokeAll(world);
+    world.await(() -> assertThat(another.lost()).isDone());
+    world.await(() -> assertThat(world.all(KEYS)).hasSize(1)); // Under the next lease.
+    faults.deliver();
+    world.pass(Duration.ofMillis(100));
+    assertThat(lock).isNotDone();
+    faults.deliverAll();
+    assertThat(await(lock).token()).isEqualTo(world.all(KEYS).getFirst().getCreateRevision());
+    late.close();
+  }
+
+  /** Who waits, and has lost its own key, learns nothing from the end of the one before. */
+  @Test
+  void a_release_gives_no_lock_to_one_whose_key_is_gone() {
+    assumeTrue(kind == World.Kind.VIRTUAL);
+    HeldLock held = await(one.lock("jobs"));
+    Faults faults = new Faults();
+    Registry late = patient(faults);
+    CompletableFuture<HeldLock> waiting = queue(late);
+    world.pass(Duration.ofMillis(100)); // It watches the key before its own.
+    faults.hold(KVGrpc.getTxnMethod());
+    OutageHistoryTest.revoke(world, newest().getLease());
+    world.await(() -> assertThat(world.all(KEYS)).hasSize(2)); // Under the next lease.
+    OutageHistoryTest.revoke(world, newest().getLease());
+
+    held.close();
+    world.pass(Duration.ofMillis(100));
+    faults.deliverAll();
+    assertThat(await(waiting).token()).isEqualTo(world.all(KEYS).getFirst().getCreateRevision());
+    late.close();
+  }
+
+  @Test
+  void l5_a_release_wakes_one() {
+    List<CompletableFuture<HeldLock>> waiting = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      waiting.add(other.lock("jobs"));
+    }
+    world.await(() -> assertThat(world.all(KEYS)).hasSize(100));
+    // Each has written its key, and looked once for the one before.
+    world.await(() -> assertThat(second.count(KVGrpc.getTxnMethod())).isGreaterThanOrEqualTo(200));
+    long token = 0;
+    for (int released = 1; released <= 100; released++) {
+      world.await(() -> assertThat(waiting).anyMatch(CompletableFuture::isDone));
+      assertThat(waiting.stream().filter(CompletableFuture::isDone)).hasSize(1);
+      HeldLock held = waiting.stream().filter(CompletableFuture::isDone).findFirst().get().join();
+      assertThat(held.token()).isGreaterThan(token);
+      token = held.token();
+      waiting.removeIf(CompletableFuture::isDone);
+      held.close();
+    }
+    if (kind == World.Kind.VIRTUAL) { // A busy machine repeats requests.
+      assertThat(second.count(KVGrpc.getTxnMethod())).isEqualTo(299);
+    }
+  }
+
+  @Test
+  void e1_the_owner_is_told_before_anybody_else_can_own_the_lock() {
+    HeldLock held = await(one.lock("jobs"));
+    CompletableFuture<HeldLock> waiting = queue(other);
+    List<String> order = new CopyOnWriteArrayList<>();
+    var unused = held.lost().thenRun(() -> order.add("lost"));
+    unused = waiting.thenRun(() -> order.add("owned"));
+    first.kill();
+    world.await(() -> assertThat(order).containsExactly("lost", "owned"));
+    assertThat(waiting.join().token()).isGreaterThan(held.token());
+  }
+
+  @Test
+  void e2_each_view_of_an_election_begins_with_the_present_leader() {
+    HeldLock leader = await(one.campaign("scheduler", "one"));
+    for (int i = 0; i < 3; i++) {
+      List<Optional<ElectionView.Leader>> seen = new CopyOnWriteArrayList<>();
+      try (ElectionView election = other.election("scheduler")) {
+        election.onChange(seen::add);
+        world.await(
+            () ->
+                assertThat(seen)
+                    .containsExactly(Optional.of(new ElectionView.Leader("one", leader.token()))));
+      }
+    }
+  }
+
+  @Test
+  void e3_a_lock_that_was_released_in_an_outage_is_free_after_it() {
+    HeldLock held = await(one.lock("jobs"));
+    CompletableFuture<HeldLock> waiting = queue(other);
+    first.kill();
+    held.close();
+    world.pass(Duration.ofMillis(500));
+    assertThat(waiting).isNotDone();
+    first.heal();
+    await(waiting);
+  }
+
+  @Test
+  void a_registry_that_is_closed_holds_and_awaits_no_lock() {
+    HeldLock held = await(one.lock("jobs"));
+    CompletableFuture<HeldLock> waiting = queue(other);
+    other.close();
+    world.await(() -> assertThat(waiting).isCompletedExceptionally());
+    one.close();
+    assertThat(held.isHeld()).isFalse();
+    assertThat(world.all(KEYS)).isEmpty();
+  }
+
+  @Test
+  void an_election_shows_its_leaders() {
+    ElectionView election = one.election("scheduler");
+    List<Optional<String>> leaders = new CopyOnWriteArrayList<>();
+    election.onChange(leader -> leaders.add(leader.map(ElectionView.Leader::value)));
+    world.await(() -> assertThat(leaders).containsExactly(Optional.empty()));
+    HeldLock leading = await(one.campaign("scheduler", "one"));
+    world.await(() -> assertThat(leaders).hasSize(2));
+    CompletableFuture<HeldLock> next = other.campaign("scheduler", "two");
+    world.await(() -> assertThat(world.all("quorate/v1/elections/")).hasSize(2));
+    leading.close();
+    await(next);
+    world.await(() -> assertThat(leaders).hasSize(3));
+    other.close();
+    world.await(
+        () ->
+            assertThat(leaders)
+                .containsExactly(
+                    Optional.empty(), Optional.of("one"), Optional.of("two"), Optional.empty()));
+  }
+}

@@ -1,0 +1,433 @@
+package io.quorate.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.quorate.etcd.api.TxnRequest;
+import io.quorate.etcd.api.WatchGrpc;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** What can happen to a view of a service, and to etcd under it. */
+@Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
+abstract class ViewScenarios {
+  private static final String KEYS = "quorate/v1/services/orders/";
+
+  private final boolean isInstalled;
+  private final World world;
+
+  /** Of the process that looks. */
+  private final Faults faults = new Faults();
+
+  private final Registry servers;
+  private final Registry clients;
+  private final ServiceView view;
+  private final List<ServiceSnapshot> seen = new CopyOnWriteArrayList<>();
+
+  ViewScenarios(World.Kind kind, Path directory) throws IOException {
+    isInstalled = kind == World.Kind.INSTALLED;
+    world = kind.open(directory);
+    servers = world.registry(new Faults());
+    clients = world.registry(faults);
+    view = clients.view("orders");
+  }
+
+  @AfterEach
+  void close() {
+    servers.close();
+    clients.close();
+    world.close();
+  }
+
+  private Registration register(int port) {
+    Registration registration =
+        servers.register(Instance.of("orders", "10.0.0.1").port(Instance.GRPC, port));
+    world.await(() -> assertThat(registration.published()).isCompleted());
+    return registration;
+  }
+
+  private List<Integer> ports() {
+    return view.current().instances().stream()
+        .map(each -> each.ports().getOrDefault(Instance.GRPC, 0))
+        .sorted()
+        .toList();
+  }
+
+  private void awaitPorts(Integer... expected) {
+    world.await(() -> assertThat(ports()).containsExactly(expected));
+  }
+
+  private void awaitFreshness(Class<? extends Freshness> expected) {
+    world.await(() -> assertThat(view.current().freshness()).isInstanceOf(expected));
+  }
+
+  @Test
+  void an_instance_is_seen_until_it_is_closed() {
+    Registration registration = register(1);
+    awaitPorts(1);
+    registration.update(instance -> instance.status(Instance.Status.DRAINING));
+    world.await(() -> assertThat(view.current().serving()).isEmpty());
+    assertThat(ports()).containsExactly(1);
+    registration.close();
+    awaitPorts();
+  }
+
+  @Test
+  void r1_while_etcd_is_away_a_view_keeps_what_it_knows() {
+    register(1);
+    awaitPorts(1);
+    world.kill();
+    awaitFreshness(Freshness.Stale.class);
+    world.pass(Duration.ofSeconds(2));
+    assertThat(view.current().serving()).hasSize(1);
+    world.restart();
+    register(2);
+    awaitPorts(1, 2);
+    awaitFreshness(Freshness.Live.class);
+  }
+
+  @Test
+  void r2_without_etcd_a_start_uses_what_an_earlier_process_has_saved(@TempDir Path saved) {
+    RegistryConfig config = world.config().directory(saved);
+    register(1);
+    Registry earlier = world.registry(new Faults(), config);
+    earlier.view("orders");
+    world.await(() -> assertThat(saved.resolve("orders.json")).exists());
+    earlier.close();
+    world.kill();
+    Registry later = world.registry(new Faults(), config);
+    ServiceView again = later.view("orders");
+    world.await(() -> assertThat(again.current().freshness()).isInstanceOf(Freshness.Saved.class));
+    assertThat(again.current().serving()).hasSize(1);
+    world.restart();
+    register(2);
+    world.await(() -> assertThat(again.current().serving()).hasSize(2));
+    assertThat(again.current().freshness()).isInstanceOf(Freshness.Live.class);
+    later.close();
+  }
+
+  @Test
+  void r5_a_view_follows_an_etcd_that_has_lost_its_data() {
+    register(1);
+    register(2);
+    awaitPorts(1, 2);
+    world.wipe();
+    awaitFreshness(Freshness.Live.class);
+    register(3);
+    world.await(() -> assertThat(world.all(KEYS)).hasSize(3));
+    awaitPorts(1, 2, 3);
+    // Instances that vanished together are shown until they are seen again.
+    world.await(() -> assertThat(view.current().held()).isZero());
+  }
+
+  @Test
+  void r8_r10_a_stream_goes_on_however_it_has_ended() {
+    for (Status.Code code : Status.Code.values()) {
+      faults.end(code.toStatus());
+      register(10 + code.value());
+      world.await(() -> assertThat(ports()).as("%s", code).contains(10 + code.value()));
+    }
+  }
+
+  @Test
+  void r9_a_stream_that_ends_at_once_loses_no_event() {
+    register(1);
+    awaitPorts(1);
+    faults.kill();
+    register(2);
+    faults.shortStreams = 5;
+    faults.heal();
+    awaitPorts(1, 2);
+    assertThat(faults.shortStreams).isZero();
+    register(3);
+    awaitPorts(1, 2, 3);
+  }
+
+  @Test
+  void r12_r13_after_a_compaction_only_differences_are_told() {
+    for (int port = 1; port <= 100; port++) {
+      register(port);
+    }
+    world.await(() -> assertThat(ports()).hasSize(100));
+    view.onChange(seen::add);
+    world.await(() -> assertThat(seen).hasSize(1));
+    faults.kill();
+    awaitFreshness(Freshness.Stale.class);
+    world.put("other", "");
+    world.put("other", "");
+    world.compact();
+    faults.heal();
+    awaitFreshness(Freshness.Live.class);
+    assertThat(seen).hasSize(1);
+
+    faults.kill();
+    awaitFreshness(Freshness.Stale.class);
+    for (int port = 101; port <= 103; port++) {
+      register(port);
+    }
+    world.compact();
+    faults.heal();
+    awaitFreshness(Freshness.Live.class);
+    world.await(() -> assertThat(seen).hasSize(2));
+    assertThat(ports()).hasSize(103);
+  }
+
+  @Test
+  void r14_a_member_that_hangs_is_noticed() {
+    register(1);
+    awaitPorts(1);
+    world.suspend();
+    awaitFreshness(Freshness.Stale.class);
+    assertThat(view.current().serving()).hasSize(1);
+    world.resume();
+    awaitFreshness(Freshness.Live.class);
+  }
+
+  @Test
+  void r15_a_listener_that_fails_is_called_again() {
+    view.onChange(
+        snapshot -> {
+          seen.add(snapshot);
+          throw new IllegalStateException("the listener's own fault");
+        });
+    world.await(() -> assertThat(seen).hasSize(1));
+    register(1);
+    world.await(() -> assertThat(seen).hasSize(2));
+    register(2);
+    world.await(() -> assertThat(seen).hasSize(3));
+  }
+
+  @Test
+  void r16_a_slow_listener_gets_the_latest_state() throws Exception {
+    assumeTrue(isInstalled, "listeners of a virtual world are called by its only thread");
+    CountDownLatch isSlow = new CountDownLatch(1);
+    view.onChange(
+        snapshot -> {
+          seen.add(snapshot);
+          await(isSlow);
+        });
+    AtomicReference<ServiceSnapshot> told = new AtomicReference<>(view.current());
+    view.onChange(told::set); // After the slow one.
+    world.await(() -> assertThat(seen).hasSize(1));
+    for (int weight = 1; weight <= 1_000; weight++) {
+      world.put(KEYS + "x", "{\"host\":\"h\",\"weight\":%d}".formatted(weight));
+    }
+    world.await(
+        () -> assertThat(told.get().instances()).singleElement().returns(1_000, Instance::weight));
+    isSlow.countDown();
+    world.await(() -> assertThat(seen.getLast()).isEqualTo(view.current()));
+    assertThat(seen).hasSize(2);
+  }
+
+  private static void await(CountDownLatch latch) {
+    try {
+      latch.await();
+    } catch (InterruptedException ended) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Test
+  void r21_r22_instances_that_vanish_together_are_shown_for_a_while() {
+    IntStream.rangeClosed(1, 10).forEach(this::register);
+    world.await(() -> assertThat(ports()).hasSize(10));
+    servers.close();
+    world.put(KEYS + "last", "{\"host\":\"h\"}");
+    world.await(() -> assertThat(view.current().instances()).hasSize(1));
+
+    for (int i = 0; i < 10; i++) {
+      world.put(KEYS + i, "{\"host\":\"h\"}");
+    }
+    world.await(() -> assertThat(view.current().instances()).hasSize(11));
+    for (int i = 0; i < 10; i++) {
+      world.delete(KEYS + i);
+    }
+    world.await(() -> assertThat(view.current().held()).isEqualTo(10));
+    assertThat(view.current().serving()).hasSize(11);
+    world.pass(world.config().hold());
+    world.await(() -> assertThat(view.current().serving()).hasSize(1));
+  }
+
+  @Test
+  void r23_what_one_transaction_changes_is_one_change() {
+    view.onChange(seen::add);
+    world.await(() -> assertThat(seen).hasSize(1));
+    var request = TxnRequest.newBuilder();
+    for (int i = 0; i < 100; i++) {
+      request
+          .addSuccessBuilder()
+          .getRequestPutBuilder()
+          .setKey(ByteString.copyFromUtf8(KEYS + i))
+          .setValue(ByteString.copyFromUtf8("{\"host\":\"h\"}"));
+    }
+    var unused = world.keys().txn(request.build());
+    world.await(() -> assertThat(seen).hasSize(2));
+    assertThat(seen.getLast().instances()).hasSize(100);
+  }
+
+  @Test
+  void r24_r25_unreadable_keys_and_other_services_do_no_harm() {
+    register(1);
+    world.put(KEYS + "broken", "{");
+    world.put("quorate/v1/services/orders-admin/x", "{\"host\":\"h\"}");
+    register(2);
+    awaitPorts(1, 2);
+    assertThat(clients.services())
+        .succeedsWithin(Duration.ofSeconds(60))
+        .isEqualTo(new TreeSet<>(Set.of("orders", "orders-admin")));
+  }
+
+  @Test
+  void r27_answers_that_arrive_twice_change_nothing() {
+    faults.isRepeating = true;
+    List<Integer> sizes = new CopyOnWriteArrayList<>();
+    view.onChange(snapshot -> sizes.add(snapshot.instances().size()));
+    world.await(() -> assertThat(sizes).containsExactly(0));
+    register(1);
+    world.await(() -> assertThat(sizes).containsExactly(0, 1));
+    register(2);
+    world.await(() -> assertThat(sizes).containsExactly(0, 1, 2));
+  }
+
+  @Test
+  void r28_a_thousand_views_need_one_stream() {
+    long before = faults.count(WatchGrpc.getWatchMethod());
+    List<ServiceView> all = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      all.add(clients.view("orders"));
+    }
+    register(1);
+    world.await(
+        () -> assertThat(all).allSatisfy(each -> assertThat(each.current().serving()).hasSize(1)));
+    assertThat(faults.count(WatchGrpc.getWatchMethod()) - before).isLessThanOrEqualTo(1);
+  }
+
+  @Test
+  void a_view_that_has_diverged_is_found_and_renewed() {
+    register(1);
+    awaitPorts(1);
+    awaitFreshness(Freshness.Live.class);
+    faults.isDropping = true;
+    register(2);
+    world.pass(Duration.ofMillis(500));
+    faults.isDropping = false;
+    register(3);
+    awaitPorts(1, 3);
+    world.pass(world.config().checkEvery());
+    awaitPorts(1, 2, 3);
+  }
+
+  @Test
+  void a_watch_whose_creation_is_never_answered_is_made_again() {
+    register(1);
+    Faults losing = new Faults();
+    losing.dropOnce(WatchGrpc.getWatchMethod());
+    try (Registry another = world.registry(losing)) {
+      ServiceView next = another.view("orders");
+      world.await(() -> assertThat(losing.count(WatchGrpc.getWatchMethod())).isPositive());
+      world.pass(world.config().silence().multipliedBy(4));
+      world.await(() -> assertThat(next.current().freshness()).isInstanceOf(Freshness.Live.class));
+      assertThat(losing.count(WatchGrpc.getWatchMethod())).isGreaterThan(1);
+    }
+  }
+
+  /** No later event shows that one is missing. */
+  @Test
+  void a_view_that_has_not_heard_of_the_last_change_is_renewed() {
+    register(1);
+    Registration last = register(2);
+    awaitPorts(1, 2);
+    awaitFreshness(Freshness.Live.class);
+    faults.isDropping = true;
+    last.close();
+    world.pass(Duration.ofMillis(500));
+    faults.isDropping = false;
+    assertThat(ports()).containsExactly(1, 2);
+    world.pass(world.config().checkEvery());
+    awaitPorts(1);
+  }
+
+  @Test
+  void an_order_that_nobody_understands_takes_no_instance_away() {
+    register(1);
+    world.put(KEYS + "10.0.0.1:1/order", "{\"status\":\"resting\"}");
+    register(2);
+    awaitPorts(1, 2);
+    try (Registry another = world.registry(new Faults())) {
+      ServiceView next = another.view("orders");
+      world.await(() -> assertThat(next.current().serving()).hasSize(2));
+    }
+  }
+
+  @Test
+  void a_condition_can_be_about_etcd_and_ends_with_the_view() {
+    register(1);
+    awaitPorts(1);
+    world.kill();
+    awaitFreshness(Freshness.Stale.class);
+    var live = view.when(now -> now.freshness() instanceof Freshness.Live);
+    assertThat(live).isNotDone();
+    world.restart();
+    world.await(() -> assertThat(live).isCompleted());
+
+    var never = view.when(now -> now.instances().size() > 9);
+    clients.close();
+    assertThat(never)
+        .failsWithin(Duration.ofSeconds(60))
+        .withThrowableThat()
+        .withMessageContaining("view: closed");
+  }
+
+  @Test
+  void a_new_view_knows_what_others_have_known_when_etcd_is_away() {
+    register(1);
+    awaitPorts(1);
+    view.close();
+    world.kill();
+    ServiceView next = clients.view("orders");
+    world.await(() -> assertThat(next.current().serving()).hasSize(1));
+    world.restart();
+  }
+
+  @Test
+  void a_view_that_was_closed_keeps_what_it_had() {
+    register(1);
+    awaitPorts(1);
+    clients.close();
+    awaitFreshness(Freshness.Stale.class);
+    assertThat(view.current().serving()).hasSize(1);
+  }
+
+  @Test
+  void an_operator_can_drain_an_instance() {
+    register(1);
+    awaitPorts(1);
+    var unused = clients.drain("orders", "10.0.0.1:1");
+    world.await(() -> assertThat(view.current().serving()).isEmpty());
+    assertThat(ports()).containsExactly(1);
+    unused = clients.undrain("orders", "10.0.0.1:1");
+    world.await(() -> assertThat(view.current().serving()).hasSize(1));
+    assertThat(clients.drain("orders", "10.0.0.1:2"))
+        .failsWithin(Duration.ofSeconds(60))
+        .withThrowableThat()
+        .withMessageContaining("instance: '10.0.0.1:2' (expected: one that orders has)");
+  }
+}
