@@ -80,7 +80,7 @@
       Test JVMs live for seconds to a minute. The second compiler tier takes half of a test's processor time and is
       ready when the test ends; G1's own threads cost more than they save.
     -->
-    <test.jvm.args>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm.args>
+    <test.jvm.args>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED</test.jvm.args>
     <!-- How many JVMs share the test classes of a module: 2 where tests wait more than they compute. -->
     <test.jvms>1</test.jvms>
 
@@ -863,6 +863,25 @@
         <surefire.excluded.groups/>
         <surefire.reports>surefire-reports-long</surefire.reports>
       </properties>
+    </profile>
+    <profile>
+      <!-- Compiles nothing: the later stages of .ci/run use the classes and jars of its first build. -->
+      <id>prebuilt</id>
+      <properties>
+        <maven.resources.skip>true</maven.resources.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- The other projects that benchmarks compare with. -->

@@ -13,6 +13,33 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  ci:
+    runs-on: ubuntu-latest
+    # The scripts install Debian's servers, and start a Docker daemon of their own.
+    container:
+      image: debian:12
+      options: --privileged --init --volume /var/lib/docker
+    timeout-minutes: 60
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq ca-certificates curl git procps unzip
+      - uses: actions/checkout@v5
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "22"
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-ci
+          path: "**/target/surefire-reports*/"
+
+  # The default tier needs nothing but a JDK, on every supported platform.
   verify:
     strategy:
       fail-fast: false
@@ -30,34 +57,9 @@ jobs:
           cache: maven
       # The runner has other JDKs too: this pins the one the build would otherwise choose.
       - run: ./mvnw -B verify -Djdk.toolchain.version="[${{ matrix.jdk }},${{ matrix.jdk }}.999)"
-      - if: hashFiles('demo/pom.xml') != ''
-        run: ./quorate demo --headless
+      - run: ./quorate demo --headless
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: reports-${{ matrix.os }}-${{ matrix.jdk }}
           path: "**/target/surefire-reports*/"
-
-  containers:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: "25"
-          cache: maven
-      - run: .ci/containers
-
-  release:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: "25"
-          cache: maven
-      - run: .ci/reproducible

@@ -16,6 +16,10 @@ record Allowance(String rule, String where, String why) {
   static final List<Allowance> ALL =
       List.of(
           new Allowance(
+              "internals",
+              "io.quorate.benchmarks.jmh.GatewayBenchmark",
+              "measures the path matcher and the transcoder, which have no public API"),
+          new Allowance(
               "open-classes",
               "testing/testkit/src/main/java/io/quorate/testkit/log/TransactionLogContract.java",
               "a contract test is made to be extended by authors of other logs"),

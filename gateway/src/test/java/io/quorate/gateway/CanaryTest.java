@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -101,6 +102,7 @@ class CanaryTest {
         .toList();
   }
 
+  @Tag("integration")
   @Test
   void users_keep_their_version_while_its_share_grows() throws Exception {
     try (Gateway gateway = Shop.start(write(", percent: 10, by: x-user"))) {

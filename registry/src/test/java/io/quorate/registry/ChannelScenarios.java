@@ -40,6 +40,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -218,6 +219,7 @@ abstract class ChannelScenarios {
   }
 
   /** About 500 calls a second, where the machine is fast enough. */
+  @Tag("integration")
   @Test
   void b1_no_call_fails_while_all_servers_are_replaced() throws Exception {
     List<ServerDrain> drains = new ArrayList<>();
@@ -275,6 +277,7 @@ abstract class ChannelScenarios {
     assertThat(share(calls)).isLessThan(0.05);
   }
 
+  @Tag("integration")
   @Test
   void b5_a_server_that_hangs_gets_few_calls() throws Exception {
     AtomicInteger calls = new AtomicInteger();
@@ -332,6 +335,7 @@ abstract class ChannelScenarios {
                       List.of(Map.of("registry_least_loaded", Map.of()))))));
 
   /** gRPC's outlier detection remembers that server, and cannot take a new connection to it. */
+  @Tag("integration")
   @Test
   void a_server_that_was_ejected_returns_after_it_had_left() throws Exception {
     AtomicBoolean isWell = new AtomicBoolean();

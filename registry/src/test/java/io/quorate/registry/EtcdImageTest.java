@@ -2,47 +2,23 @@ package io.quorate.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.harness.Containers;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
-import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
-import org.testcontainers.containers.wait.strategy.Wait;
-import org.testcontainers.utility.DockerImageName;
 
 /** The etcd of an image, which the system property {@code quorate.image.etcd} can name. */
 @Tag("containers")
 @Timeout(300)
-@EnabledIf(value = "dockerAnswers", disabledReason = "no Docker daemon answers: start one")
 class EtcdImageTest {
-  private static final int PORT = 2379;
-
-  static boolean dockerAnswers() {
-    return DockerClientFactory.instance().isDockerAvailable();
-  }
-
   @Test
   void an_image_of_etcd_serves_all_parts_of_a_registry() throws Exception {
-    String image = System.getProperty("quorate.image.etcd", "quay.io/coreos/etcd:v3.6.5");
-    try (GenericContainer<?> etcd =
-        new GenericContainer<>(DockerImageName.parse(image))
-            .withCommand(
-                "etcd",
-                "--data-dir=/tmp/etcd",
-                "--listen-client-urls=http://0.0.0.0:" + PORT,
-                "--advertise-client-urls=http://0.0.0.0:" + PORT)
-            .withExposedPorts(PORT)
-            .waitingFor(
-                Wait.forHttp("/health")
-                    .forPort(PORT)
-                    .withStartupTimeout(Duration.ofSeconds(120)))) {
+    try (GenericContainer<?> etcd = Containers.etcd()) {
       etcd.start();
-      EtcdAddress address =
-          EtcdAddress.of("http://%s:%d".formatted(etcd.getHost(), etcd.getMappedPort(PORT)));
+      EtcdAddress address = EtcdAddress.of("http://" + Containers.address(etcd));
       try (Registry registry = Registry.connect(address)) {
         registry.register(Instance.of("orders", "10.0.0.1"));
         ServiceView view = registry.view("orders");
@@ -58,5 +34,33 @@ class EtcdImageTest {
             .isGreaterThan(lock.token());
       }
     }
+  }
+
+  @Test
+  void a_view_keeps_its_instances_while_the_container_is_down_and_then_follows_changes() {
+    try (GenericContainer<?> etcd = Containers.etcd()) {
+      etcd.start();
+      try (Registry registry =
+          Registry.connect(EtcdAddress.of("http://" + Containers.address(etcd)))) {
+        registry.register(Instance.of("orders", "192.0.2.1"));
+        ServiceView view = registry.view("orders");
+        view.when(seen -> seen.serving().size() == 1).join();
+
+        Containers.kill(etcd);
+        assertThat(view.when(seen -> !isLive(seen)).join().serving())
+            .extracting(Instance::host)
+            .containsExactly("192.0.2.1");
+
+        Containers.restart(etcd);
+        registry.register(Instance.of("orders", "192.0.2.2"));
+        assertThat(view.when(seen -> seen.serving().size() == 2 && isLive(seen)).join().serving())
+            .extracting(Instance::host)
+            .containsExactlyInAnyOrder("192.0.2.1", "192.0.2.2");
+      }
+    }
+  }
+
+  private static boolean isLive(ServiceSnapshot snapshot) {
+    return snapshot.freshness() instanceof Freshness.Live;
   }
 }

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Many random histories of those who want one lock, while they lose etcd and etcd stops. */
+@Tag("integration")
 class LockHistoryTest {
   private static final int SEEDS = 300;
   private static final int STEPS = 600;

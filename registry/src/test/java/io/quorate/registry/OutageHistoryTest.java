@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Many random outages: whatever has happened, all instances are found in the end. */
+@Tag("integration")
 class OutageHistoryTest {
   private static final int SEEDS = 300;
   private static final int STEPS = 200;

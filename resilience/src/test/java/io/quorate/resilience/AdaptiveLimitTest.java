@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.sim.SimWorld;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,6 +80,7 @@ class AdaptiveLimitTest {
     assertThat(limit.current()).isEqualTo(20);
   }
 
+  @Tag("integration")
   @ParameterizedTest(name = "load {0}")
   @ValueSource(doubles = {1.5, 3, 10})
   void an_overloaded_service_uses_its_capacity(double load) {

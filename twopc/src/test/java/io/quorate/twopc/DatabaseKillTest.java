@@ -3,6 +3,7 @@ package io.quorate.twopc;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.harness.Containers;
 import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -17,13 +18,14 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.testcontainers.containers.GenericContainer;
 
 /**
  * A database dies by {@code kill -9} in the middle of transfers and comes back, {@code
  * -Dquorate.kills=N} times.
  */
 @Tag("trap-36")
-@Tag("long")
 class DatabaseKillTest {
   private static final int KILLS = Integer.getInteger("quorate.kills", 6);
   private static final int THREADS = 4;
@@ -35,13 +37,42 @@ class DatabaseKillTest {
   private volatile boolean stopped;
 
   @Test
+  @Tag("long")
   void money_is_neither_made_nor_lost_when_a_database_is_killed(@TempDir Path directory)
       throws Exception {
+    try (Postgres server = Postgres.start(directory.resolve("data"))) {
+      transfer(directory, server.dataSource(), KILLS, server::crashAndRestart);
+    }
+  }
+
+  @Test
+  @Tag("containers")
+  void prepared_transactions_are_finished_after_their_container_is_killed(@TempDir Path directory)
+      throws Exception {
+    try (GenericContainer<?> server = Containers.postgres()) {
+      server.start();
+      PGSimpleDataSource database = new PGSimpleDataSource();
+      database.setURL(Containers.jdbcUrl(server));
+      transfer(
+          directory,
+          database,
+          2,
+          () -> {
+            Containers.kill(server);
+            Containers.restartPostgres(server);
+          });
+    }
+  }
+
+  private interface Crash {
+    void andRestart() throws Exception;
+  }
+
+  /** Moves money between a healthy database and {@code b}, which crashes {@code kills} times. */
+  private void transfer(Path directory, DataSource b, int kills, Crash crash) throws Exception {
     AtomicLong nanos = new AtomicLong();
     DataSource a = Pools.of(Postgres.shared().newDatabase().getURL());
-    try (Postgres server = Postgres.start(directory.resolve("data"));
-        var log = FileTransactionLog.open(directory.resolve("log"))) {
-      DataSource b = server.dataSource();
+    try (var log = FileTransactionLog.open(directory.resolve("log"))) {
       Transfers.prepare(a);
       Transfers.prepare(b);
       Participant atA = Participant.postgres("a", a);
@@ -54,9 +85,9 @@ class DatabaseKillTest {
           threads.add(Thread.ofPlatform().start(() -> run(transfers)));
         }
         try {
-          for (int kill = 1; kill <= KILLS; kill++) {
+          for (int kill = 1; kill <= kills; kill++) {
             moved.acquire(3 + kill * 7 % 23);
-            server.crashAndRestart();
+            crash.andRestart();
           }
           moved.acquire(5);
         } finally {
@@ -69,7 +100,7 @@ class DatabaseKillTest {
       }
       Transfers.check(a, b, done, undone);
       System.out.printf(
-          "%d kills, %d transfers done, %d undone%n", KILLS, done.size(), undone.size());
+          "%d kills, %d transfers done, %d undone%n", kills, done.size(), undone.size());
     }
   }
 

@@ -215,6 +215,7 @@ class SharedSessionTest {
         .isInstanceOfAny(FencedException.class, SQLException.class);
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @EnumSource(Pool.class)
   void transfers_on_one_row_all_end_with_the_log_in_their_pool(Pool kind) throws Exception {

@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ class XactIdTest {
     }
   }
 
+  @Tag("integration")
   @Test
   void what_a_stranger_did_under_the_same_number_is_not_taken_for_ours(@TempDir Path directory)
       throws Exception {

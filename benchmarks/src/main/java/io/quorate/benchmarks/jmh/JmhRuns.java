@@ -67,10 +67,12 @@ public final class JmhRuns {
     return pattern;
   }
 
-  /** In a fork: where to write. */
+  /**
+   * In a fork: where to write. The default is below the working directory, because a temporary
+   * directory may be in memory, where an fsync costs nothing.
+   */
   static Path work() {
-    return Path.of(
-        requireNonNull(System.getProperty(WORK_PROPERTY), WORK_PROPERTY + " (set by bench jmh)"));
+    return Path.of(System.getProperty(WORK_PROPERTY, "target/jmh"));
   }
 
   /**

@@ -259,7 +259,7 @@ final class OperatorToolTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "status|address: ''",
+        "status|ADDRESS: missing",
         "status host|address: 'host'",
         "stop @1|command: stop",
         "remove @1|--node: missing",

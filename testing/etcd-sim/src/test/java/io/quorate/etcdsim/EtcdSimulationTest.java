@@ -3,9 +3,11 @@ package io.quorate.etcdsim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raftsim.SimulationReport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("integration")
 class EtcdSimulationTest {
   private static final long SECOND = 1_000_000_000;
 

@@ -39,6 +39,7 @@ final class SimulationTest {
   }
 
   /** Its last full disk would be freed while the final check has filled the same one. */
+  @Tag("integration")
   @Test
   void a_fault_that_has_ended_does_not_disturb_the_final_checks() {
     mixed(900_640).faultyNanos(60_000_000_000L).run().requireSound();
@@ -54,6 +55,7 @@ final class SimulationTest {
     }
   }
 
+  @Tag("integration")
   @Test
   void a_reader_and_the_number_of_threads_change_nothing() {
     List<String> words = new ArrayList<>();

@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -38,6 +39,7 @@ class ShutdownTest {
     var unused = threads.shutdownNow();
   }
 
+  @Tag("integration")
   @Test
   void no_call_fails_while_an_instance_shuts_down() {
     ConfigurableApplicationContext first = applications.server();

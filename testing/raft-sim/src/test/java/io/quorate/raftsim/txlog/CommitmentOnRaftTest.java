@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * Every order of three branches takes minutes: {@code -Dquorate.branches=3}.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("integration")
 final class CommitmentOnRaftTest {
   private static final int BRANCHES_MAX = Integer.getInteger("quorate.branches", 2);
 

@@ -2,6 +2,7 @@ package io.quorate.testkit.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.harness.Containers;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -14,28 +15,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.testcontainers.containers.GenericContainer;
-import org.testcontainers.containers.wait.strategy.Wait;
 
 /** The etcd image answers as etcd does, over its JSON gateway. */
-@NeedsDocker
+@Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class EtcdImageTest {
-  private static final int PORT = 2379;
   private static final Duration PATIENCE = Duration.ofSeconds(120);
 
-  private final GenericContainer<?> etcd =
-      new GenericContainer<>(Images.etcd())
-          .withCommand(
-              "etcd",
-              "--data-dir=/tmp/etcd",
-              "--listen-client-urls=http://0.0.0.0:" + PORT,
-              "--advertise-client-urls=http://0.0.0.0:" + PORT)
-          .withExposedPorts(PORT)
-          .waitingFor(Wait.forHttp("/health").forPort(PORT).withStartupTimeout(PATIENCE));
-
+  private final GenericContainer<?> etcd = Containers.etcd();
   private final HttpClient http = HttpClient.newHttpClient();
 
   @BeforeAll
@@ -112,7 +103,7 @@ final class EtcdImageTest {
   }
 
   private URI uri(String path) {
-    return URI.create("http://" + etcd.getHost() + ":" + etcd.getMappedPort(PORT) + path);
+    return URI.create("http://" + Containers.address(etcd) + path);
   }
 
   private static String encoded(String text) {

@@ -1,18 +1,20 @@
 package io.quorate.testkit.containers;
 
+import io.quorate.harness.Containers;
 import io.quorate.testkit.barrier.MariaDbBarrier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.testcontainers.mariadb.MariaDBContainer;
 
 /** The barrier on the MariaDB of an image. */
-@NeedsDocker
+@Tag("containers")
 final class MariaDbImageBarrierTest extends MariaDbBarrier {
   private static MariaDBContainer mariaDb;
 
   @BeforeAll
   static void start() {
-    mariaDb = new MariaDBContainer(Images.mariadb());
+    mariaDb = new MariaDBContainer(Containers.image("mariadb"));
     // The driver insists on TLS by default, older images have none: they would never seem ready.
     mariaDb.withUrlParam("sslMode", "disable");
     mariaDb.start();

@@ -1,5 +1,6 @@
 package io.quorate.testkit.containers;
 
+import io.quorate.harness.Containers;
 import io.quorate.testkit.log.JdbcHome;
 import io.quorate.testkit.log.LogHome;
 import io.quorate.testkit.log.PostgresServer;
@@ -8,18 +9,19 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.testcontainers.postgresql.PostgreSQLContainer;
 
 /** The contract of the transaction log on the PostgreSQL of an image. */
-@NeedsDocker
+@Tag("containers")
 final class PostgresImageLogTest extends TransactionLogContract {
   private static PostgreSQLContainer postgres;
 
   @BeforeAll
   static void start() {
     postgres =
-        new PostgreSQLContainer(Images.postgres())
+        new PostgreSQLContainer(Containers.image("postgres"))
             // Replaces the container's own command, which turns fsync off.
             .withCommand("postgres", "-c", "max_connections=200");
     postgres.start();

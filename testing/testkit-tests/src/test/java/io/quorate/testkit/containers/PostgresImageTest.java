@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.Ports;
+import io.quorate.harness.Containers;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.testcontainers.DockerClientFactory;
@@ -23,14 +25,14 @@ import org.testcontainers.containers.wait.strategy.LogMessageWaitStrategy;
 import org.testcontainers.postgresql.PostgreSQLContainer;
 
 /** The PostgreSQL image is durable as configured, and keeps its word when it is killed. */
-@NeedsDocker
+@Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PostgresImageTest {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
   private static final String READY = ".*database system is ready to accept connections.*\\s";
 
   private final PostgreSQLContainer postgres =
-      new PostgreSQLContainer(Images.postgres())
+      new PostgreSQLContainer(Containers.image("postgres"))
           .withStartupTimeout(PATIENCE)
           // Replaces the container's own command, which turns fsync off.
           .withCommand("postgres", "-c", "max_prepared_transactions=16");

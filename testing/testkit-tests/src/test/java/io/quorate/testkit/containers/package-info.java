@@ -1,8 +1,4 @@
-/**
- * Tests against servers in containers; they run in the profile {@code containers}. {@link
- * io.quorate.testkit.containers.NeedsDocker} marks them and skips them, with a sentence, where no
- * Docker answers; {@link io.quorate.testkit.containers.Images} names the images.
- */
+/** Tests against servers in containers; they run in the profile {@code containers}. */
 @NullMarked
 package io.quorate.testkit.containers;
 

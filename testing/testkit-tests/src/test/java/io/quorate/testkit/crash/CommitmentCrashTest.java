@@ -50,6 +50,7 @@ class CommitmentCrashTest {
         .hasMessageContaining("INV-tx-G");
   }
 
+  @Tag("integration")
   @Test
   void staged_branches_decide_together_whichever_faults_strike() {
     CrashReport report = Commitments.staged(2).exhaust();

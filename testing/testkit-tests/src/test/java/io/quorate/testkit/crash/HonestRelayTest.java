@@ -54,6 +54,7 @@ final class HonestRelayTest {
     assertThat(report.runs()).isGreaterThan(5_000);
   }
 
+  @Tag("integration")
   @Test
   void two_phases_survive() {
     CrashReport report = of(Relay.reserving("a", "b")).twoPhase(true).crashesMax(1).exhaust();

@@ -40,6 +40,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,6 +74,7 @@ class FileLogCheckpointTest {
     return bytes;
   }
 
+  @Tag("integration")
   @Test
   void a_hundred_thousand_transactions_keep_the_directory_small() throws Exception {
     // Appends do not wait for a checkpoint: beside them, it may be late by any number of bytes.

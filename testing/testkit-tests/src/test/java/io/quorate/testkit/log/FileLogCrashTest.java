@@ -136,6 +136,7 @@ class FileLogCrashTest {
     }
   }
 
+  @Tag("integration")
   @Test
   void an_error_at_every_operation_loses_nothing_acknowledged() throws Exception {
     int changes = changesOfALife();

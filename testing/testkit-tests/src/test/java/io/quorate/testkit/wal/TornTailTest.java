@@ -59,6 +59,7 @@ class TornTailTest {
     return world;
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @Tag("trap-9")
   @MethodSource("batches")

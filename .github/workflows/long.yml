@@ -1,0 +1,56 @@
+name: long
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  long:
+    strategy:
+      fail-fast: false
+      matrix:
+        module: [core, saga, tcc, twopc, raft, etcd, registry, resilience, gateway, benchmarks]
+    runs-on: ubuntu-latest
+    # The scripts install Debian's servers, and start a Docker daemon of their own.
+    container:
+      image: debian:12
+      options: --privileged --init --volume /var/lib/docker
+    timeout-minutes: 300
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq ca-certificates curl git procps unzip
+      - uses: actions/checkout@v5
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "22"
+      - run: .ci/long --drill ${{ matrix.module }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ matrix.module }}
+          path: "**/target/surefire-reports*/"
+
+  checks:
+    strategy:
+      fail-fast: false
+      matrix:
+        script: [.ci/coverage, .ci/reproducible, .ci/release target/rehearsal]
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - run: ${{ matrix.script }}

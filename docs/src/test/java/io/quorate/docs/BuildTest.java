@@ -1,0 +1,58 @@
+package io.quorate.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The lists in the build files and scripts agree with each other. */
+final class BuildTest {
+  private static String read(String file) {
+    return Specimen.read(House.ROOT.resolve(file));
+  }
+
+  private static List<String> matches(String text, String pattern) {
+    return Pattern.compile(pattern).matcher(text).results().map(found -> found.group(1)).toList();
+  }
+
+  @Test
+  void exactly_the_artifacts_of_the_bom_are_deployed() {
+    assertThat(
+            House.modules().stream()
+                .filter(module -> read(module + "/pom.xml").contains("<unpublished>false")))
+        .containsExactlyElementsOf(House.published());
+    assertThat(House.published().stream().map(House::artifactId))
+        .containsExactlyInAnyOrderElementsOf(
+            matches(read("tools/bom/pom.xml"), "(?m)^ {8}<artifactId>(quorate-.*)</"));
+  }
+
+  @Test
+  void all_other_modules_are_excluded_from_publishing() {
+    List<String> published = House.published();
+    Stream<String> others =
+        House.modules().stream()
+            .filter(
+                module -> !published.contains(module) && !module.startsWith("benchmarks/peers/"))
+            .map(House::artifactId);
+    assertThat(matches(read("pom.xml"), "<excludeArtifact>(.*)</"))
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.concat(Stream.of("quorate-parent"), others).toList());
+  }
+
+  @Test
+  void ci_runs_the_test_command_of_the_readme_as_it_is_printed() {
+    assertThat(matches(read(".ci/run"), "(?m)^stage verify \\d+ (.*)$"))
+        .isEqualTo(matches(read("README.md"), "(?m)^(\\./mvnw verify.*?) *#"));
+  }
+
+  @Test
+  void every_tag_of_a_test_is_a_tier_or_a_trap() {
+    assertThat(
+            TextRules.all().stream()
+                .filter(text -> text.name().endsWith(".java") && !text.name().startsWith("docs/"))
+                .flatMap(text -> matches(text.text(), "@Tag\\(\"(.*?)\"").stream()))
+        .allMatch(tag -> tag.matches("integration|containers|long|trap-\\d+"));
+  }
+}

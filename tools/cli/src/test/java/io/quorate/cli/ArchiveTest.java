@@ -1,0 +1,105 @@
+package io.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Command;
+import io.quorate.harness.Command.Result;
+import io.quorate.harness.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The archive, unpacked elsewhere and run through a symbolic link, with nothing but a runtime. */
+@Tag("integration")
+@Timeout(600)
+final class ArchiveTest {
+  @TempDir static Path directory;
+
+  @BeforeAll
+  static void unpack() throws IOException {
+    String name = "quorate-" + System.getProperty("quorate.version");
+    Path archive = Path.of("target", name + ".tar.gz").toAbsolutePath();
+    assertThat(archive).as("built by ./mvnw -Pdist package -DskipTests").exists();
+    Path home = Files.createDirectory(directory.resolve("with space"));
+    Command.of("tar", "-xzf", archive, "-C", home).runSuccessfully();
+    Files.createSymbolicLink(
+        directory.resolve("quorate"), directory.relativize(home.resolve(name + "/bin/quorate")));
+  }
+
+  private static Command quorate(Object... arguments) {
+    return Command.of(directory.resolve("quorate"), arguments)
+        .in(directory)
+        .withoutVariables("QUORATE_")
+        .environment(
+            Map.of(
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "JAVA_OPTS",
+                String.join(" ", Command.SHORT_LIVED)));
+  }
+
+  @Test
+  void it_knows_its_version() throws IOException {
+    assertThat(quorate("version").run())
+        .isEqualTo(new Result(0, "Quorate " + System.getProperty("quorate.version") + "\n"));
+  }
+
+  @Test
+  void etcd_logs_and_the_operators_tools_reach_it() throws Exception {
+    String clients = "http://127.0.0.1:" + Ports.reserve();
+    String peer = "127.0.0.1:" + Ports.reserve();
+    Path log = directory.resolve("etcd.log");
+    try (ChildProcess etcd =
+        quorate(
+                "etcd",
+                "--listen-client-urls",
+                clients,
+                "--listen-peer-urls=http://" + peer,
+                "--initial-advertise-peer-urls=http://" + peer)
+            .logTo(log)
+            .start()) {
+      etcd.awaitReady("etcd: ready");
+      assertThat(quorate("raft", "status", peer, "--wait").runSuccessfully()).contains("leader");
+      etcd.awaitReady(
+          () ->
+              quorate("registry", "list", "--etcd=" + clients, "--json")
+                  .run()
+                  .equals(new Result(0, "{\"services\":{}}\n")));
+    }
+    assertThat(log).content().containsPattern("(?m)^\\d{4}-\\S+ .* INFO io\\.quorate\\.");
+  }
+
+  @Test
+  void the_gateway_serves_and_keeps_a_class_data_archive() throws Exception {
+    Path cache = Files.createDirectory(directory.resolve("cache"));
+    Path file =
+        Files.writeString(
+            directory.resolve("gateway.yaml"),
+            """
+            listen: 127.0.0.1:0
+            services:
+              - {name: "*", to: "dns:///127.0.0.1:%d"}
+            """
+                .formatted(Ports.reserve()));
+    try (ChildProcess gateway =
+        quorate("gateway", "--config=" + file)
+            .environment(Map.of("QUORATE_CACHE", cache.toString()))
+            .start()) {
+      assertThat(gateway.awaitReady("gateway: listening on ")).contains("127.0.0.1:");
+    }
+    assertThat(cache.resolve("gateway.jsa")).isNotEmptyFile();
+  }
+
+  @Test
+  void the_demo_runs() throws IOException {
+    assertThat(quorate("demo", "--headless", "--orders=100", "--no-kill").runSuccessfully())
+        .contains("invariants hold");
+  }
+}
