@@ -554,7 +554,6 @@
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-options,-this-escape</arg>
               <!-- javac's process lives for seconds: no time to pay for the second compiler, or for growing. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
@@ -755,6 +754,7 @@
             <id>default-compile</id>
             <configuration>
               <compilerArgs combine.children="append">
+                <arg>-Xlint:all,-processing,-serial,-classfile,-options,-this-escape</arg>
                 <arg>-Werror</arg>
               </compilerArgs>
             </configuration>

@@ -36,8 +36,8 @@ class InvocationTest {
   void wrong_options_are_refused_with_their_name() {
     Map<List<String>, String> wrong =
         Map.of(
-            List.of("list", "--etc", "x"), "--etc (expected: ",
-            List.of("list", "--etcd"), "--etcd (expected: ",
+            List.of("list", "--etc", "x"), "--etc: unknown option",
+            List.of("list", "--etcd"), "--etcd: missing (expected: ",
             List.of("list", "--etcd", ""), "url: ",
             List.of("list", "--user", "root"), "--user: no password (expected: ",
             List.of("list", "--cert", "a.pem"), "--cert and --key: one is missing (expected: ",
