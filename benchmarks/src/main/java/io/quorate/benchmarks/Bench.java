@@ -10,10 +10,10 @@ import io.quorate.benchmarks.failover.FailoverRun;
 import io.quorate.benchmarks.forces.ForceCount;
 import io.quorate.benchmarks.jmh.JmhRuns;
 import io.quorate.benchmarks.overload.CallCost;
+import io.quorate.benchmarks.overload.Scenario;
+import io.quorate.benchmarks.overload.ScenarioReport;
+import io.quorate.benchmarks.overload.ScenarioRun;
 import io.quorate.benchmarks.overload.TimeLine;
-import io.quorate.benchmarks.overload.Trouble;
-import io.quorate.benchmarks.overload.TroubleReport;
-import io.quorate.benchmarks.overload.TroubleRun;
 import io.quorate.benchmarks.report.Machine;
 import io.quorate.benchmarks.report.Ratio;
 import io.quorate.benchmarks.report.Report;
@@ -212,17 +212,17 @@ public final class Bench {
   }
 
   private Report callInTrouble(boolean quick, boolean pictures) throws Exception {
-    Machine machine = Machine.here(workDirectory(TroubleReport.NAME));
+    Machine machine = Machine.here(workDirectory(ScenarioReport.NAME));
     int rounds = quick ? 1 : ROUNDS;
     progress.println("what a policy adds to a call");
     Ratio cost = CallCost.measured(rounds);
-    Map<Trouble, Map<String, List<TimeLine>>> measured = new TroubleRun(progress).run(rounds);
+    Map<Scenario, Map<String, List<TimeLine>>> measured = new ScenarioRun(progress).run(rounds);
     if (pictures) {
-      for (Path file : TroubleReport.draw(home.resolve("../resilience/pictures"), measured)) {
+      for (Path file : ScenarioReport.draw(home.resolve("../resilience/pictures"), measured)) {
         out.println("drawn: " + file.normalize());
       }
     }
-    return TroubleReport.of(quick, machine, now(), cost, measured);
+    return ScenarioReport.of(quick, machine, now(), cost, measured);
   }
 
   /** What others lose is a result; only what Quorate loses is a failure. */

@@ -2,7 +2,7 @@ package io.quorate.benchmarks;
 
 import io.quorate.benchmarks.discovery.DiscoveryReport;
 import io.quorate.benchmarks.jmh.JmhRuns;
-import io.quorate.benchmarks.overload.TroubleReport;
+import io.quorate.benchmarks.overload.ScenarioReport;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.harness.Picocli;
@@ -130,7 +130,7 @@ sealed interface CommandLine {
    * @param pictures whether to draw what happened
    */
   record Resilience(boolean quick, boolean pictures) implements Order {
-    static final String NAME = TroubleReport.NAME;
+    static final String NAME = ScenarioReport.NAME;
   }
 
   /** Kill the leader of a replicated log under load, and measure how long the takeover takes. */

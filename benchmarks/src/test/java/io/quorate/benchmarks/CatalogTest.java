@@ -7,7 +7,7 @@ import io.quorate.benchmarks.discovery.Contenders;
 import io.quorate.benchmarks.discovery.DiscoveryReport;
 import io.quorate.benchmarks.kit.Subject;
 import io.quorate.benchmarks.kit.SubjectContext;
-import io.quorate.benchmarks.overload.TroubleReport;
+import io.quorate.benchmarks.overload.ScenarioReport;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.Schedule;
 import io.quorate.benchmarks.run.SubjectSpec;
@@ -150,7 +150,7 @@ final class CatalogTest {
     }
     all.append(described(DiscoveryReport.NAME, DiscoveryReport.TITLE, Contenders.subjects()));
     all.append("\nsubjects of resilience\n");
-    TroubleReport.subjects().forEach(each -> all.append("  ").append(each).append('\n'));
+    ScenarioReport.subjects().forEach(each -> all.append("  ").append(each).append('\n'));
     assertThat(CommandLine.USAGE.help()).endsWith(all);
     assertThat(CommandLine.names())
         .allSatisfy(name -> assertThat(CommandLine.USAGE.help()).contains("\n  " + name + "  "));

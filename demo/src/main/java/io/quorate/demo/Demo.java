@@ -76,7 +76,7 @@ public final class Demo {
     screen.line("Quorate demo, seed %d".formatted(options.seed()));
     boolean held = false;
     try {
-      Story story = new Story(options, screen, folder, launcher, Ticker.system());
+      Scenario story = new Scenario(options, screen, folder, launcher, Ticker.system());
       Databases databases = story.openDatabases();
       if (options.jdbcUrl().isPresent()) {
         toDrop = databases;

@@ -172,7 +172,7 @@ class ArchiveTest {
   }
 
   @Test
-  void t2_file_that_fails_does_not_look_complete() {
+  void file_that_fails_does_not_look_complete() {
     assertThatThrownBy(() -> post("/files", "x/broken", "half")).isInstanceOf(IOException.class);
   }
 

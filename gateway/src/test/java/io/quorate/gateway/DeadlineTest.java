@@ -40,7 +40,7 @@ class DeadlineTest {
   }
 
   @Test
-  void d1_deadline_ends_the_call_of_the_service() throws Exception {
+  void deadline_ends_the_call_of_the_service() throws Exception {
     ManagedChannel channel = Shop.channel(shop.port());
     while (shop.service.watched.get() == 0) { // The time may be up before the service is asked.
       var client = ShopGrpc.newBlockingStub(channel).withDeadlineAfter(300, TimeUnit.MILLISECONDS);
@@ -55,7 +55,7 @@ class DeadlineTest {
   }
 
   @Test
-  void d1_deadline_of_json_is_a_gateway_timeout() throws Exception {
+  void deadline_of_json_is_a_gateway_timeout() throws Exception {
     HttpResponse<String> late =
         shop.send(shop.request("/v1/items/slow").header("grpc-timeout", "50m"));
     assertThat(late.statusCode()).isEqualTo(504);
@@ -63,7 +63,7 @@ class DeadlineTest {
   }
 
   @Test
-  void d2_client_that_goes_ends_the_call_of_the_service() throws Exception {
+  void client_that_goes_ends_the_call_of_the_service() throws Exception {
     try (Socket client = new Socket(InetAddress.getLoopbackAddress(), shop.port())) {
       String request =
           "GET /v1/items:watch?count=2000000000&bytes=100000 HTTP/1.1\r\nhost: shop\r\n\r\n";
@@ -75,7 +75,7 @@ class DeadlineTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"5", "1x", "123456789S", "-1S"})
-  void d3_wrong_timeout_is_refused(String timeout) throws Exception {
+  void wrong_timeout_is_refused(String timeout) throws Exception {
     HttpResponse<String> refused =
         shop.send(shop.request("/v1/items/tea").header("grpc-timeout", timeout));
     assertThat(refused.statusCode()).isEqualTo(400);

@@ -153,9 +153,9 @@ class GatewayFileTest {
         .hasMessage(missing + ": no such file");
   }
 
-  /** T6: a bad descriptor never replaces a good one. */
+  /** A bad descriptor never replaces a good one. */
   @Test
-  void t6_wrong_change_changes_nothing() throws Exception {
+  void wrong_change_changes_nothing() throws Exception {
     try (Gateway gateway = Shop.start(file)) {
       Files.writeString(file.resolveSibling("bad.pb"), "no descriptor");
       Files.writeString(file, plain + "    descriptors: bad.pb\n");
@@ -164,9 +164,9 @@ class GatewayFileTest {
     }
   }
 
-  /** T7: a service that is not there yet does not keep the others away. */
+  /** A service that is not there yet does not keep the others away. */
   @Test
-  void t7_service_that_is_away_at_the_start_is_found_later() throws Exception {
+  void service_that_is_away_at_the_start_is_found_later() throws Exception {
     Shop.Late late = Shop.late();
     Files.writeString(
         file, plain + "  - {name: shop.Late, to: 'dns:///127.0.0.1:%d'}\n".formatted(late.port()));
@@ -198,9 +198,9 @@ class GatewayFileTest {
     }
   }
 
-  /** T5: a call that has begun ends as it would have. */
+  /** A call that has begun ends as it would have. */
   @Test
-  void t5_stream_outlives_its_route() throws Exception {
+  void stream_outlives_its_route() throws Exception {
     try (Gateway gateway = Shop.start(file);
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.address().getPort())) {
       socket

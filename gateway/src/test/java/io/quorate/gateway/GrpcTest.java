@@ -91,9 +91,9 @@ class GrpcTest {
     assertThat(answers.poll(20, TimeUnit.SECONDS)).isEqualTo("end");
   }
 
-  /** T1: what a client does not read is not taken from the service either. */
+  /** What a client does not read is not taken from the service either. */
   @Test
-  void t1_slow_reader_slows_the_service() throws Exception {
+  void slow_reader_slows_the_service() throws Exception {
     BlockingQueue<String> answers = new LinkedBlockingQueue<>();
     Answers slow = new Answers(answers);
     slow.isManual = true;

@@ -106,9 +106,9 @@ class JsonTest {
     assertThat(shop.get("/v1/items:watch").body()).isEqualTo("[]");
   }
 
-  /** T2: before the first message the status of HTTP can still say it. */
+  /** Before the first message the status of HTTP can still say it. */
   @Test
-  void t2_failed_stream_says_so() throws Exception {
+  void failed_stream_says_so() throws Exception {
     HttpResponse<String> atOnce = shop.get("/v1/items:watch?count=2&failAfter=1");
     assertThat(atOnce.statusCode()).isEqualTo(409);
     assertThat(atOnce.body()).isEqualTo("{\"code\":10,\"message\":\"broken\"}");
@@ -144,9 +144,9 @@ class JsonTest {
     assertThat(picture.body()).isEqualTo("picture");
   }
 
-  /** T8: the largest message is 4 MiB. */
+  /** The largest message is 4 MiB. */
   @Test
-  void t8_body_that_is_too_large_is_refused() throws Exception {
+  void body_that_is_too_large_is_refused() throws Exception {
     String large = "{\"note\": \"" + "x".repeat(4 << 20) + "\"}";
     HttpResponse<String> refused = shop.post("/v1/items", "application/json", large);
     assertThat(refused.statusCode()).isEqualTo(413);

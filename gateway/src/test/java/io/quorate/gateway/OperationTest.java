@@ -103,9 +103,9 @@ class OperationTest {
     }
   }
 
-  /** T8: in both directions. */
+  /** In both directions. */
   @Test
-  void t8_answer_has_the_limit_of_the_file() throws Exception {
+  void answer_has_the_limit_of_the_file() throws Exception {
     String path = "/v1/items:watch?count=1&bytes=5000000";
     try (Gateway gateway = Shop.start(write("listen: 127.0.0.1:0"))) {
       assertThat(get(gateway.address().getPort(), path).statusCode()).isEqualTo(429);

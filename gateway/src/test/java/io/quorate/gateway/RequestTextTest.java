@@ -45,7 +45,7 @@ class RequestTextTest {
   }
 
   @Test
-  void t3_query_does_not_replace_a_variable_of_the_path() throws Exception {
+  void query_does_not_replace_a_variable_of_the_path() throws Exception {
     HttpResponse<String> answer = shop.get("/v1/items/100?name=items/9999");
     assertThat(answer.body()).contains("items/100");
   }
@@ -66,18 +66,18 @@ class RequestTextTest {
         "http://x/v1/items/a   | 200 | items/a",
         "*                     | 404 | no such path"
       })
-  void t4_path_means_what_it_says(String path, int status, String text) throws IOException {
+  void path_means_what_it_says(String path, int status, String text) throws IOException {
     assertThat(get(path)).startsWith("HTTP/1.1 " + status + " ").contains(text);
   }
 
   @Test
-  void t4_path_of_8_kib_is_served_and_one_of_20_kib_refused() throws IOException {
+  void path_of_8_kib_is_served_and_one_of_20_kib_refused() throws IOException {
     assertThat(get("/v1/items/" + "x".repeat(8 << 10))).startsWith("HTTP/1.1 200 ");
     assertThat(get("/v1/items/" + "x".repeat(20 << 10))).startsWith("HTTP/1.1 414 ");
   }
 
   @Test
-  void t10_headers_reach_the_service_and_come_back() throws IOException {
+  void headers_reach_the_service_and_come_back() throws IOException {
     String answer =
         raw(
             "GET /v1/items/a HTTP/1.1",
@@ -108,7 +108,7 @@ class RequestTextTest {
   }
 
   @Test
-  void t9_headers_that_are_too_large_are_refused() throws IOException {
+  void headers_that_are_too_large_are_refused() throws IOException {
     String header = "x: " + "y".repeat(20 << 10);
     assertThat(raw("GET /v1/items/a HTTP/1.1", header)).startsWith("HTTP/1.1 431 ");
   }

@@ -131,7 +131,7 @@ class RouteTest {
   }
 
   @Test
-  void t10_header_that_grpc_cannot_carry_is_left_out() throws Exception {
+  void header_that_grpc_cannot_carry_is_left_out() throws Exception {
     serve("", "");
     assertThat(shop.send(request(TEA).headers("x-a!b", "c", "x-d", "e")).headers().map())
         .containsKey("seen-x-d")
@@ -139,7 +139,7 @@ class RouteTest {
   }
 
   @Test
-  void t4_utf_8_without_escapes_keeps_its_meaning() throws Exception {
+  void utf_8_without_escapes_keeps_its_meaning() throws Exception {
     serve("", "");
     assertThat(rest(send("GET /v1/items/茶 HTTP/1.0\r\n\r\n"))).contains("\"items/茶\"");
   }
@@ -171,7 +171,7 @@ class RouteTest {
   }
 
   @Test
-  void d1_impatient_client_opens_no_breaker() throws Exception {
+  void impatient_client_opens_no_breaker() throws Exception {
     serve("", QUICK_BREAKER);
     for (String timeout : List.of("1n", "1m", "20m")) {
       for (int i = 0; i < 8; i++) {
@@ -185,7 +185,7 @@ class RouteTest {
   }
 
   @Test
-  void d1_service_behind_a_policy_gets_the_deadline_of_the_client() throws Exception {
+  void service_behind_a_policy_gets_the_deadline_of_the_client() throws Exception {
     serve("", "policy: timeout=3600s, attemptTimeout=3600s");
     String seen =
         shop.send(request(TEA).header("grpc-timeout", "50S"))
@@ -197,14 +197,14 @@ class RouteTest {
   }
 
   @Test
-  void t9_body_that_does_not_come_is_not_waited_for() throws Exception {
+  void body_that_does_not_come_is_not_waited_for() throws Exception {
     serve("limits: {idle: 1s}", "");
     assertThat(rest(send("POST /v1/items HTTP/1.1\r\nhost: a\r\ncontent-length: 9\r\n\r\n{")))
         .startsWith("HTTP/1.1 408");
   }
 
   @Test
-  void t9_large_requests_share_a_limit_of_memory() throws Exception {
+  void large_requests_share_a_limit_of_memory() throws Exception {
     serve("limits: {message: 256KiB, memory: 256KiB}", "");
     String large = " ".repeat(250_000) + "{}";
     UnknownFieldSet padding =

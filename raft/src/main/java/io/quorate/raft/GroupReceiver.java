@@ -2,7 +2,7 @@ package io.quorate.raft;
 
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
-import io.quorate.raft.internal.Lane;
+import io.quorate.raft.internal.EventLoop;
 import io.quorate.raft.transport.Receiver;
 import io.quorate.raft.transport.SnapshotSink;
 import io.quorate.raft.transport.TransportException;
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Passes what the transport receives to the groups. */
-record GroupReceiver(Map<Integer, JoinedGroup> groups, Lane loop) implements Receiver {
+record GroupReceiver(Map<Integer, JoinedGroup> groups, EventLoop loop) implements Receiver {
 
   @Override
   public boolean receive(int group, long from, Message message) {

@@ -1,7 +1,7 @@
 package io.quorate.raft;
 
+import io.quorate.raft.internal.EventLoop;
 import io.quorate.raft.internal.GroupRunner;
-import io.quorate.raft.internal.Lane;
 import io.quorate.raft.internal.SnapshotExecutor;
 import io.quorate.raft.replica.Replica;
 import io.quorate.raft.replica.ReplicaConfig;
@@ -15,7 +15,7 @@ record JoinedGroup(
     RaftNode node,
     GroupRunner runner,
     StoredReplica stored,
-    Lane apply,
+    EventLoop apply,
     SnapshotExecutor snapshots,
     Replica replica) {
   /** Ends the threads of a stopped replica; returns false if one had to be left behind. */

@@ -7,8 +7,8 @@ import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.FileSystemDisk;
 import io.quorate.core.wal.WalRuntime;
 import io.quorate.raft.core.Role;
+import io.quorate.raft.internal.EventLoop;
 import io.quorate.raft.internal.GroupRunner;
-import io.quorate.raft.internal.Lane;
 import io.quorate.raft.internal.SnapshotExecutor;
 import io.quorate.raft.internal.telemetry.GroupTelemetry;
 import io.quorate.raft.internal.telemetry.ServerTelemetry;
@@ -87,8 +87,8 @@ public final class RaftServer implements AutoCloseable {
   /** Held while a group is joined or dropped. */
   private final ReentrantLock lifecycle = new ReentrantLock();
 
-  private final Lane loop;
-  private final Lane slow;
+  private final EventLoop loop;
+  private final EventLoop slow;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** Whether the groups that stop now were told to; used on the loop only. */
@@ -106,10 +106,10 @@ public final class RaftServer implements AutoCloseable {
     this.transport = telemetry == null ? transport : telemetry.begin(transport, store);
     this.store = store;
     stores = new GroupStores(store, config.directory());
-    slow = Lane.plain("quorate-raft-slow-" + config.node(), this::failed);
+    slow = EventLoop.plain("quorate-raft-slow-" + config.node(), this::failed);
     cleaner = new LogCleaner(store, stores, groups, storage.wal().segmentBytes(), slow);
     loop =
-        Lane.pulsing(
+        EventLoop.pulsing(
             "quorate-raft-" + config.node(),
             ticker,
             config.tickInterval().toNanos(),
@@ -242,8 +242,8 @@ public final class RaftServer implements AutoCloseable {
       throw new IllegalStateException("group: %d is open (expected: once)".formatted(group));
     }
     StoredReplica stored = stores.take(group, members);
-    Lane apply =
-        Lane.plain("quorate-raft-apply-%d-%d".formatted(config.node(), group), this::failed);
+    EventLoop apply =
+        EventLoop.plain("quorate-raft-apply-%d-%d".formatted(config.node(), group), this::failed);
     GroupRunner runner =
         new GroupRunner(loop, ticker, config.inboxBytesMax(), config.proposalBytesMax(), apply);
     GroupTelemetry watching = telemetry == null ? null : telemetry.group(group, runner);

@@ -20,14 +20,15 @@ import java.util.concurrent.CompletableFuture;
  * <p><b>Threads.</b> All methods may be called by any thread; none waits for etcd.
  */
 public final class HeldLock implements AutoCloseable {
-  private final Results results;
+  private final CallbackDispatcher results;
   private final EtcdClient client;
   private final WaitQueue place;
   private final long token;
   private final Runnable leave;
   private volatile boolean isReleased;
 
-  HeldLock(Results results, EtcdClient client, WaitQueue place, long token, Runnable leave) {
+  HeldLock(
+      CallbackDispatcher results, EtcdClient client, WaitQueue place, long token, Runnable leave) {
     this.results = results;
     this.client = client;
     this.place = place;

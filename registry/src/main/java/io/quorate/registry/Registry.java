@@ -70,7 +70,7 @@ public final class Registry implements AutoCloseable {
    * @param executor calls listeners
    * @param ids random positive numbers
    */
-  record Surroundings(
+  record Environment(
       Timers timers, Ticker ticker, InstantSource clock, Executor executor, RandomIds ids) {}
 
   /** Random positive numbers. */
@@ -80,11 +80,11 @@ public final class Registry implements AutoCloseable {
 
   private final RegistryConfig config;
   private final List<URI> members;
-  private final Surroundings runtime;
+  private final Environment runtime;
   private final Runnable afterwards;
   private final EventLoop loop;
   private final EtcdClient client;
-  private final Results results;
+  private final CallbackDispatcher results;
   private final Watches watches;
   private final LeaseKeeper lease;
   private final RegistryMetrics metrics;
@@ -99,14 +99,14 @@ public final class Registry implements AutoCloseable {
       List<URI> members,
       List<Channel> channels,
       EtcdClient.@Nullable User user,
-      Surroundings runtime,
+      Environment runtime,
       Runnable afterwards) {
     this.config = config;
     this.members = members;
     this.runtime = runtime;
     this.afterwards = afterwards;
     loop = new EventLoop(runtime.timers, runtime.ticker, runtime.ids.next());
-    results = new Results(loop, runtime.executor);
+    results = new CallbackDispatcher(loop, runtime.executor);
     metrics =
         new RegistryMetrics(
             Objects.requireNonNullElse(config.telemetry(), OpenTelemetry.noop()),
@@ -150,7 +150,7 @@ public final class Registry implements AutoCloseable {
         etcd.members(),
         own.isEmpty() ? etcd.channels() : List.copyOf(own),
         etcd.user().isEmpty() ? null : new EtcdClient.User(etcd.user(), etcd.password()),
-        new Surroundings(
+        new Environment(
             timers,
             Ticker.system(),
             InstantSource.system(),
@@ -198,7 +198,7 @@ public final class Registry implements AutoCloseable {
               SortedSet<String> names = new TreeSet<>();
               found.getKvsList().stream()
                   .map(each -> each.getKey().toStringUtf8())
-                  .filter(key -> !key.endsWith(StoredOrder.SUFFIX))
+                  .filter(key -> !key.endsWith(DrainMarker.SUFFIX))
                   .forEach(key -> names.add(key.substring(prefix.length()).split("/", 2)[0]));
               return names;
             });
@@ -212,14 +212,14 @@ public final class Registry implements AutoCloseable {
    */
   public CompletableFuture<Void> drain(String service, String id) {
     ByteString order = order(service, id);
-    ByteString instance = order.substring(0, order.size() - StoredOrder.SUFFIX.length());
+    ByteString instance = order.substring(0, order.size() - DrainMarker.SUFFIX.length());
     TxnRequest.Builder request = TxnRequest.newBuilder().addCompare(Conditions.exists(instance));
     request
         .addSuccessBuilder()
         .setRequestPut(
             PutRequest.newBuilder()
                 .setKey(order)
-                .setValue(new StoredOrder(Instance.Status.DRAINING.name()).write()));
+                .setValue(new DrainMarker(Instance.Status.DRAINING.name()).write()));
     return results
         .ask(() -> client.call(KVGrpc.getTxnMethod(), request.build()))
         .thenAccept(
@@ -242,7 +242,7 @@ public final class Registry implements AutoCloseable {
   private ByteString order(String service, String id) {
     String checked = Instance.of(service, id).id();
     return prefix("services", service)
-        .concat(ByteString.copyFromUtf8(checked + StoredOrder.SUFFIX));
+        .concat(ByteString.copyFromUtf8(checked + DrainMarker.SUFFIX));
   }
 
   /**

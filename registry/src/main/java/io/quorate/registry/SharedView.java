@@ -135,7 +135,7 @@ final class SharedView {
   }
 
   CompletableFuture<ServiceSnapshot> first() {
-    return new Results(loop, executor).of(first);
+    return new CallbackDispatcher(loop, executor).of(first);
   }
 
   /** See {@link ServiceView#onChange}. */
@@ -177,8 +177,8 @@ final class SharedView {
         String id = name.split("/", 2)[0];
         KeyValue value = mirror.keys().get(key);
         try {
-          if (name.endsWith(StoredOrder.SUFFIX)) {
-            put(orders, id, value == null ? null : StoredOrder.read(value.getValue()).order());
+          if (name.endsWith(DrainMarker.SUFFIX)) {
+            put(orders, id, value == null ? null : DrainMarker.read(value.getValue()).order());
           } else {
             put(
                 registered,

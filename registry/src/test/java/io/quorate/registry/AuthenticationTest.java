@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class AuthenticationTest {
   @Test
-  void r17_all_calls_share_one_authentication(@TempDir Path directory) throws Exception {
+  void all_calls_share_one_authentication(@TempDir Path directory) throws Exception {
     Faults connection = new Faults();
     try (InstalledEtcd etcd = new InstalledEtcd(directory)) {
       etcd.control("user", "add", "root:secret");

@@ -46,7 +46,7 @@ class BalancingTest {
   }
 
   @Test
-  void b6_of_servers_that_all_fail_at_least_half_get_calls() {
+  void of_servers_that_all_fail_at_least_half_get_calls() {
     for (int port = 1; port <= 5; port++) {
       register(port);
     }
@@ -75,7 +75,7 @@ class BalancingTest {
   }
 
   @Test
-  void b7_a_thousand_servers_get_connections_from_few_clients_each() {
+  void a_thousand_servers_get_connections_from_few_clients_each() {
     List<Registration> servers = new ArrayList<>();
     for (int port = 1; port <= 1_000; port++) {
       servers.add(register(port));
@@ -94,7 +94,7 @@ class BalancingTest {
   }
 
   @Test
-  void b8_changes_that_concern_no_address_end_no_connection() {
+  void changes_that_concern_no_address_end_no_connection() {
     Registration first = register(5);
     for (int port = 1; port <= 4; port++) {
       register(port);

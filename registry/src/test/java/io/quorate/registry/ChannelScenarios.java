@@ -200,7 +200,7 @@ abstract class ChannelScenarios {
   }
 
   @Test
-  void r1_no_call_fails_when_etcd_is_killed() throws Exception {
+  void no_call_fails_when_etcd_is_killed() throws Exception {
     serve(1, "1");
     serve(2, "1");
     ServiceView view = registry.view("orders");
@@ -221,7 +221,7 @@ abstract class ChannelScenarios {
   /** About 500 calls a second, where the machine is fast enough. */
   @Tag("integration")
   @Test
-  void b1_no_call_fails_while_all_servers_are_replaced() throws Exception {
+  void no_call_fails_while_all_servers_are_replaced() throws Exception {
     List<ServerDrain> drains = new ArrayList<>();
     List<Registration> registrations = new ArrayList<>();
     for (int number = 0; number < 3; number++) {
@@ -262,7 +262,7 @@ abstract class ChannelScenarios {
   }
 
   @Test
-  void b4_a_server_that_fails_at_once_attracts_no_calls() throws Exception {
+  void a_server_that_fails_at_once_attracts_no_calls() throws Exception {
     AtomicInteger calls = new AtomicInteger();
     for (int number = 1; number <= 4; number++) {
       serve(number, "1");
@@ -279,7 +279,7 @@ abstract class ChannelScenarios {
 
   @Tag("integration")
   @Test
-  void b5_a_server_that_hangs_gets_few_calls() throws Exception {
+  void a_server_that_hangs_gets_few_calls() throws Exception {
     AtomicInteger calls = new AtomicInteger();
     for (int number = 1; number <= 4; number++) {
       serve(number, "1");
@@ -289,7 +289,7 @@ abstract class ChannelScenarios {
   }
 
   @Test
-  void b6_of_servers_that_all_fail_at_least_half_get_calls() throws Exception {
+  void of_servers_that_all_fail_at_least_half_get_calls() throws Exception {
     Set<Integer> called = ConcurrentHashMap.newKeySet();
     for (int number = 1; number <= 5; number++) {
       int its = number;
@@ -394,7 +394,7 @@ abstract class ChannelScenarios {
   }
 
   @Test
-  void b7_b8_a_client_connects_to_fifty_servers_and_changes_end_no_connection() throws Exception {
+  void a_client_connects_to_fifty_servers_and_changes_end_no_connection() throws Exception {
     List<Registration> registrations = new ArrayList<>();
     for (int number = 1; number <= 60; number++) {
       registrations.add(serve(number, "1"));
@@ -414,7 +414,7 @@ abstract class ChannelScenarios {
   }
 
   @Test
-  void b9_a_channel_may_be_there_before_its_service() throws Exception {
+  void a_channel_may_be_there_before_its_service() throws Exception {
     KVGrpc.KVBlockingStub client = client("registry:///orders");
     assertThatThrownBy(() -> client.range(RangeRequest.getDefaultInstance()))
         .hasMessage("UNAVAILABLE: orders: no instance takes calls (0 are registered)");

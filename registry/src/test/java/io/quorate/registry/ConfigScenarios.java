@@ -62,7 +62,7 @@ abstract class ConfigScenarios {
   }
 
   @Test
-  void g1_entries_that_were_changed_together_arrive_together() {
+  void entries_that_were_changed_together_arrive_together() {
     set(1, 2);
     awaitValue(1, 2);
     view.onChange(seen::add);
@@ -74,7 +74,7 @@ abstract class ConfigScenarios {
   }
 
   @Test
-  void g2_entries_that_are_not_valid_are_refused() {
+  void entries_that_are_not_valid_are_refused() {
     set(1, 2);
     awaitValue(1, 2);
     set(2, 1);
@@ -86,7 +86,7 @@ abstract class ConfigScenarios {
   }
 
   @Test
-  void g3_an_earlier_version_can_be_restored() {
+  void an_earlier_version_can_be_restored() {
     for (int i = 1; i <= 60; i++) {
       assertThat(set(i, 100)).isEqualTo(i);
     }

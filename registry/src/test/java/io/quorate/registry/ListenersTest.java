@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ListenersTest {
   @Test
-  void r16_a_slow_listener_gets_the_latest_state_alone() {
+  void a_slow_listener_gets_the_latest_state_alone() {
     Deque<Runnable> tasks = new ArrayDeque<>();
     Listeners<Integer> listeners = new Listeners<>(tasks::add);
     List<Integer> told = new ArrayList<>();

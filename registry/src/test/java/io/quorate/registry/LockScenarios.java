@@ -109,7 +109,7 @@ abstract class LockScenarios {
   }
 
   @Test
-  void l1_a_waiter_that_gives_up_never_owns_the_lock() {
+  void a_waiter_that_gives_up_never_owns_the_lock() {
     HeldLock held = await(one.lock("jobs"));
     queue(other).cancel(false);
     world.await(() -> assertThat(world.all(KEYS)).hasSize(1));
@@ -126,7 +126,7 @@ abstract class LockScenarios {
   }
 
   @Test
-  void l2_l4_the_lock_of_a_dead_owner_passes_on_and_its_writes_fail() {
+  void the_lock_of_a_dead_owner_passes_on_and_its_writes_fail() {
     HeldLock held = await(one.lock("jobs"));
     CompletableFuture<HeldLock> waiting = queue(other);
     first.suspend();
@@ -137,7 +137,7 @@ abstract class LockScenarios {
   }
 
   @Test
-  void l3_a_waiter_whose_lease_has_ended_stands_at_the_end() {
+  void a_waiter_whose_lease_has_ended_stands_at_the_end() {
     HeldLock held = await(one.lock("jobs"));
     CompletableFuture<HeldLock> waiting = queue(other);
     second.kill();
@@ -197,7 +197,7 @@ abstract class LockScenarios {
   }
 
   @Test
-  void l5_a_release_wakes_one() {
+  void a_release_wakes_one() {
     List<CompletableFuture<HeldLock>> waiting = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       waiting.add(other.lock("jobs"));
@@ -221,7 +221,7 @@ abstract class LockScenarios {
   }
 
   @Test
-  void e1_the_owner_is_told_before_anybody_else_can_own_the_lock() {
+  void the_owner_is_told_before_anybody_else_can_own_the_lock() {
     HeldLock held = await(one.lock("jobs"));
     CompletableFuture<HeldLock> waiting = queue(other);
     List<String> order = new CopyOnWriteArrayList<>();
@@ -233,7 +233,7 @@ abstract class LockScenarios {
   }
 
   @Test
-  void e2_each_view_of_an_election_begins_with_the_present_leader() {
+  void each_view_of_an_election_begins_with_the_present_leader() {
     HeldLock leader = await(one.campaign("scheduler", "one"));
     for (int i = 0; i < 3; i++) {
       List<Optional<ElectionView.Leader>> seen = new CopyOnWriteArrayList<>();
@@ -248,7 +248,7 @@ abstract class LockScenarios {
   }
 
   @Test
-  void e3_a_lock_that_was_released_in_an_outage_is_free_after_it() {
+  void a_lock_that_was_released_in_an_outage_is_free_after_it() {
     HeldLock held = await(one.lock("jobs"));
     CompletableFuture<HeldLock> waiting = queue(other);
     first.kill();

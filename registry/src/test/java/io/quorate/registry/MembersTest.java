@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 class MembersTest {
 
   @Test
-  void r11_r26_a_view_leaves_a_member_that_is_cut_off() throws Exception {
+  void a_view_leaves_a_member_that_is_cut_off() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(3)) {
       int follower = cluster.leader() % 3 + 1;
       int other = follower % 3 + 1;

@@ -71,7 +71,7 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void r3_a_lease_that_etcd_kept_is_renewed_after_an_outage() {
+  void a_lease_that_etcd_kept_is_renewed_after_an_outage() {
     register(1);
     KeyValue before = key();
     world.kill();
@@ -83,7 +83,7 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void r4_an_instance_whose_lease_has_ended_comes_back() {
+  void an_instance_whose_lease_has_ended_comes_back() {
     register(1);
     faults.kill();
     world.await(() -> assertThat(world.all(KEYS)).isEmpty());
@@ -94,7 +94,7 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void r5_all_register_again_in_an_etcd_that_has_lost_its_data() {
+  void all_register_again_in_an_etcd_that_has_lost_its_data() {
     for (int port = 1; port <= 3; port++) {
       register(port);
     }
@@ -103,7 +103,7 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void r6_a_key_that_was_deleted_is_written_again() {
+  void a_key_that_was_deleted_is_written_again() {
     register(1);
     world.delete(KEYS + "10.0.0.1:1");
     world.await(() -> assertThat(events).hasSize(2));
@@ -111,7 +111,7 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void r7_two_instances_with_one_id_do_not_fight() {
+  void two_instances_with_one_id_do_not_fight() {
     register(1);
     Registry others = world.registry(new Faults());
     Registration other =
@@ -176,7 +176,7 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void r18_a_grant_without_an_answer_leaves_no_lease_behind() {
+  void a_grant_without_an_answer_leaves_no_lease_behind() {
     faults.loseAnswer(LeaseGrpc.getLeaseGrantMethod());
     register(1);
     assertThat(leases()).hasSize(1);
@@ -191,7 +191,7 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void r19_a_lease_is_renewed_three_times_in_its_time() {
+  void a_lease_is_renewed_three_times_in_its_time() {
     for (int port = 1; port <= 50; port++) {
       register(port);
     }
@@ -206,7 +206,7 @@ abstract class RegistrationScenarios {
 
   /** A member that does not answer gets no second request. */
   @Test
-  void r19_one_renewal_is_in_flight() {
+  void one_renewal_is_in_flight() {
     long begun = world.nanos();
     register(1);
     long before = faults.count(LeaseGrpc.getLeaseKeepAliveMethod());
@@ -219,7 +219,7 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void r20_after_an_outage_not_all_register_at_once() {
+  void after_an_outage_not_all_register_at_once() {
     RegistryConfig config = world.config().spread(Duration.ofSeconds(10));
     List<Registry> all = new ArrayList<>();
     List<Faults> connections = new ArrayList<>();
@@ -248,7 +248,7 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void r29_a_wall_clock_that_jumps_ends_no_lease() {
+  void a_wall_clock_that_jumps_ends_no_lease() {
     register(1);
     KeyValue before = key();
     for (Duration error : List.of(Duration.ofHours(1), Duration.ofHours(-1))) {
@@ -261,7 +261,7 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void r30_a_lease_that_was_revoked_by_mistake_is_replaced() {
+  void a_lease_that_was_revoked_by_mistake_is_replaced() {
     register(1);
     LeaseRevokeRequest request =
         LeaseRevokeRequest.newBuilder().setID(leases().getFirst().getID()).build();

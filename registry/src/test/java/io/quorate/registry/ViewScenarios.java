@@ -91,7 +91,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r1_while_etcd_is_away_a_view_keeps_what_it_knows() {
+  void while_etcd_is_away_a_view_keeps_what_it_knows() {
     register(1);
     awaitPorts(1);
     world.kill();
@@ -105,7 +105,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r2_without_etcd_a_start_uses_what_an_earlier_process_has_saved(@TempDir Path saved) {
+  void without_etcd_a_start_uses_what_an_earlier_process_has_saved(@TempDir Path saved) {
     RegistryConfig config = world.config().directory(saved);
     register(1);
     Registry earlier = world.registry(new Faults(), config);
@@ -125,7 +125,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r5_a_view_follows_an_etcd_that_has_lost_its_data() {
+  void a_view_follows_an_etcd_that_has_lost_its_data() {
     register(1);
     register(2);
     awaitPorts(1, 2);
@@ -139,7 +139,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r8_r10_a_stream_goes_on_however_it_has_ended() {
+  void a_stream_goes_on_however_it_has_ended() {
     for (Status.Code code : Status.Code.values()) {
       faults.end(code.toStatus());
       register(10 + code.value());
@@ -148,7 +148,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r9_a_stream_that_ends_at_once_loses_no_event() {
+  void a_stream_that_ends_at_once_loses_no_event() {
     register(1);
     awaitPorts(1);
     faults.kill();
@@ -162,7 +162,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r12_r13_after_a_compaction_only_differences_are_told() {
+  void after_a_compaction_only_differences_are_told() {
     for (int port = 1; port <= 100; port++) {
       register(port);
     }
@@ -191,7 +191,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r14_a_member_that_hangs_is_noticed() {
+  void a_member_that_hangs_is_noticed() {
     register(1);
     awaitPorts(1);
     world.suspend();
@@ -202,7 +202,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r15_a_listener_that_fails_is_called_again() {
+  void a_listener_that_fails_is_called_again() {
     view.onChange(
         snapshot -> {
           seen.add(snapshot);
@@ -216,7 +216,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r16_a_slow_listener_gets_the_latest_state() throws Exception {
+  void a_slow_listener_gets_the_latest_state() throws Exception {
     assumeTrue(isInstalled, "listeners of a virtual world are called by its only thread");
     CountDownLatch isSlow = new CountDownLatch(1);
     view.onChange(
@@ -246,7 +246,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r21_r22_instances_that_vanish_together_are_shown_for_a_while() {
+  void instances_that_vanish_together_are_shown_for_a_while() {
     IntStream.rangeClosed(1, 10).forEach(this::register);
     world.await(() -> assertThat(ports()).hasSize(10));
     servers.close();
@@ -267,7 +267,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r23_what_one_transaction_changes_is_one_change() {
+  void what_one_transaction_changes_is_one_change() {
     view.onChange(seen::add);
     world.await(() -> assertThat(seen).hasSize(1));
     var request = TxnRequest.newBuilder();
@@ -284,7 +284,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r24_r25_unreadable_keys_and_other_services_do_no_harm() {
+  void unreadable_keys_and_other_services_do_no_harm() {
     register(1);
     world.put(KEYS + "broken", "{");
     world.put("quorate/v1/services/orders-admin/x", "{\"host\":\"h\"}");
@@ -296,7 +296,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r27_answers_that_arrive_twice_change_nothing() {
+  void answers_that_arrive_twice_change_nothing() {
     faults.isRepeating = true;
     List<Integer> sizes = new CopyOnWriteArrayList<>();
     view.onChange(snapshot -> sizes.add(snapshot.instances().size()));
@@ -308,7 +308,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void r28_a_thousand_views_need_one_stream() {
+  void a_thousand_views_need_one_stream() {
     long before = faults.count(WatchGrpc.getWatchMethod());
     List<ServiceView> all = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {

@@ -35,10 +35,10 @@ class AdaptiveLimitTest {
     return service.succeeded() / (service.capacity() * during.toSeconds());
   }
 
-  /** S4: calls take ten times as long for a while. */
+  /** Calls take ten times as long for a while. */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void s4_a_service_that_becomes_slow_keeps_its_goodput(long seed) {
+  void a_service_that_becomes_slow_keeps_its_goodput(long seed) {
     SimWorld world = new SimWorld(seed);
     AdaptiveLimit limit = limit(world);
     SimulatedService service = service(world, limit);
@@ -56,9 +56,9 @@ class AdaptiveLimitTest {
     assertThat(goodput(world, service, Duration.ofSeconds(10))).isGreaterThan(0.8 * 0.95);
   }
 
-  /** S5: a limit must not grow because calls that time out are not counted. */
+  /** A limit must not grow because calls that time out are not counted. */
   @Test
-  void s5_the_limit_shrinks_while_calls_time_out() {
+  void the_limit_shrinks_while_calls_time_out() {
     SimWorld world = new SimWorld(1);
     AdaptiveLimit limit = limit(world);
     for (int i = 0; i < 10_000; i++) {
@@ -95,7 +95,7 @@ class AdaptiveLimitTest {
   /** Most calls time out at first, so that nothing is known about how fast the service is now. */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void s4_a_service_whose_calls_begin_to_time_out_is_measured_anew(long seed) {
+  void a_service_whose_calls_begin_to_time_out_is_measured_anew(long seed) {
     SimWorld world = new SimWorld(seed);
     SimulatedService service = service(world, limit(world), WORK.multipliedBy(20));
     service.call(service.capacity() * 0.8, 0);

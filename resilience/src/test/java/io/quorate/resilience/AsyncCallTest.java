@@ -72,9 +72,9 @@ class AsyncCallTest {
     assertThat(policy.status()).contains("; 0 calls in flight");
   }
 
-  /** S12: whichever way a call ends, its permits come back. */
+  /** Whichever way a call ends, its permits come back. */
   @Test
-  void s12_a_call_that_is_cancelled_or_does_not_start_leaves_nothing_behind() {
+  void a_call_that_is_cancelled_or_does_not_start_leaves_nothing_behind() {
     PolicyRuntime policy = policy("stock", "limitMin=1, limitMax=1");
     CompletableFuture<String> cancelled = call(policy, this::attempt);
     cancelled.cancel(true);
@@ -109,9 +109,8 @@ class AsyncCallTest {
     assertThat(policy.status()).contains("; 0 calls in flight");
   }
 
-  /** S13. */
   @Test
-  void s13_a_call_that_takes_longer_than_most_is_made_twice_and_the_loser_is_cancelled() {
+  void a_call_that_takes_longer_than_most_is_made_twice_and_the_loser_is_cancelled() {
     PolicyRuntime policy = policy("stock", "hedges=1, retriesPerSecond=0");
     for (int i = 0; i < 200; i++) {
       call(policy, () -> after(Duration.ofMillis(10), "quick"));
@@ -129,9 +128,9 @@ class AsyncCallTest {
     assertThat(policy.status()).contains("; 0 calls in flight").endsWith("9.0 retries saved");
   }
 
-  /** S1: three layers that each make three attempts would make 27 calls of one. */
+  /** Three layers that each make three attempts would make 27 calls of one. */
   @Test
-  void s1_only_the_layer_next_to_the_failure_tries_again() {
+  void only_the_layer_next_to_the_failure_tries_again() {
     PolicyRuntime inner = policy("inner", "windowMin=100, failureRate=1");
     PolicyRuntime middle = policy("middle", "windowMin=100, failureRate=1");
     PolicyRuntime outer = policy("outer", "windowMin=100, failureRate=1");

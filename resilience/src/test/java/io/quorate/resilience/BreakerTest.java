@@ -126,9 +126,9 @@ class BreakerTest {
     assertThat(enter()).isEqualTo(Breaker.REFUSED);
   }
 
-  /** S7: resilience4j would stay half-open for ever. */
+  /** Resilience4j would stay half-open for ever. */
   @Test
-  void s7_calls_that_never_end_do_not_keep_it_half_open() {
+  void calls_that_never_end_do_not_keep_it_half_open() {
     open();
     world.advance(OPEN);
     enter();
@@ -168,10 +168,9 @@ class BreakerTest {
     assertThat(enter()).isEqualTo(Breaker.REFUSED);
   }
 
-  /** S8. */
   @ParameterizedTest(name = "{0} h")
   @ValueSource(longs = {-1, 1})
-  void s8_a_change_of_the_machines_clock_has_no_effect(long hours) {
+  void a_change_of_the_machines_clock_has_no_effect(long hours) {
     open();
     machineClock.now = machineClock.now.plus(Duration.ofHours(hours));
     world.advance(OPEN.dividedBy(2).minusMillis(1));
@@ -184,7 +183,7 @@ class BreakerTest {
   }
 
   @Test
-  void s9_results_of_calls_from_before_are_ignored() {
+  void results_of_calls_from_before_are_ignored() {
     long early = enter();
     open();
     world.advance(OPEN);
@@ -200,7 +199,7 @@ class BreakerTest {
   }
 
   @Test
-  void s10_breakers_that_open_together_do_not_try_together() {
+  void breakers_that_open_together_do_not_try_together() {
     Set<Long> times = new HashSet<>();
     for (int i = 0; i < 10; i++) {
       fail(enter());

@@ -55,11 +55,11 @@ class ConcurrencyGateTest {
     assertThat(gate.inFlight()).isZero();
   }
 
-  /** S6: three times as many calls as the service can handle, a tenth of them critical. */
+  /** Three times as many calls as the service can handle, a tenth of them critical. */
   @Tag("integration")
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void s6_critical_calls_succeed_under_overload(long seed) {
+  void critical_calls_succeed_under_overload(long seed) {
     SimWorld world = new SimWorld(seed);
     ConcurrencyGate gate =
         new ConcurrencyGate(new AdaptiveLimit(20, 4, 1_000, world.ticker()), world.nanos());

@@ -89,9 +89,9 @@ class NobodyWaitsTest {
     }
   }
 
-  /** D1: each server has less time than the one before. */
+  /** Each server has less time than the one before. */
   @Test
-  void d1_work_stops_when_the_time_is_up() throws Exception {
+  void work_stops_when_the_time_is_up() throws Exception {
     try (Chain chain = new Chain()) {
       begin(chain.first.channel(), CallOptions.DEFAULT.withDeadlineAfter(5, TimeUnit.SECONDS));
       chain.interrupted.acquire(3 * CALLS);
@@ -107,9 +107,9 @@ class NobodyWaitsTest {
     }
   }
 
-  /** D2: nothing but the end of the connection tells the servers. */
+  /** Nothing but the end of the connection tells the servers. */
   @Test
-  void d2_work_stops_when_the_caller_has_gone() throws Exception {
+  void work_stops_when_the_caller_has_gone() throws Exception {
     try (Chain chain = new Chain()) {
       ManagedChannel channel = chain.first.channel();
       begin(channel, CallOptions.DEFAULT);
@@ -172,16 +172,16 @@ class NobodyWaitsTest {
     }
   }
 
-  /** D3: the longest time that the protocol allows has eight digits. */
+  /** The longest time that the protocol allows has eight digits. */
   @Test
-  void d3_a_long_time_is_kept() throws Exception {
+  void a_long_time_is_kept() throws Exception {
     assertThat(Long.parseLong(call("99999999S"))).isEqualTo(99_999_999 / 3_600);
   }
 
-  /** D3: what is no time, or a very short one. */
+  /** What is no time, or a very short one. */
   @ParameterizedTest
   @ValueSource(strings = {"1n", "0S", "-1S", "1", "S", "1x", "one", "999999999S"})
-  void d3_a_call_without_a_valid_time_leaves_its_place(String timeout) {
+  void a_call_without_a_valid_time_leaves_its_place(String timeout) {
     assertThatThrownBy(() -> call(timeout)).isInstanceOf(io.grpc.StatusRuntimeException.class);
   }
 }

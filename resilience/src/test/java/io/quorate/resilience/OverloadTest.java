@@ -14,9 +14,9 @@ class OverloadTest {
   private static final Duration FAST = Duration.ofMillis(10);
   private static final Duration SLOW = FAST.multipliedBy(10);
 
-  /** S4: calls take ten times as long for a while, and come as before. */
+  /** Calls take ten times as long for a while, and come as before. */
   @Test
-  void s4_a_server_that_becomes_slow_does_not_work_in_vain() throws Exception {
+  void a_server_that_becomes_slow_does_not_work_in_vain() throws Exception {
     try (BusyServer server = new BusyServer(10)) {
       server.call(1_000, 1, FAST);
       BusyServer.Result slow = server.call(3_000, 8, SLOW);
@@ -27,9 +27,9 @@ class OverloadTest {
     }
   }
 
-  /** S6: three times as many calls as the server can handle, a tenth of them critical. */
+  /** Three times as many calls as the server can handle, a tenth of them critical. */
   @Test
-  void s6_critical_calls_succeed_under_overload() throws Exception {
+  void critical_calls_succeed_under_overload() throws Exception {
     try (BusyServer server = new BusyServer(20)) {
       server.call(3_000, 3, FAST);
       BusyServer.Result result = server.call(6_000, 3, FAST);

@@ -44,9 +44,8 @@ class PolicyTest {
     assertThat(attempts).hasValue(2);
   }
 
-  /** S3. */
   @Test
-  void s3_any_other_call_is_tried_again_only_if_the_service_has_not_seen_it() throws Exception {
+  void any_other_call_is_tried_again_only_if_the_service_has_not_seen_it() throws Exception {
     Policy policy = policy("");
     assertThatThrownBy(() -> policy.call(failing(1, new IOException("reset")))).hasMessage("reset");
     assertThatThrownBy(() -> policy.call(failing(2, Status.UNAVAILABLE.asException())))
@@ -202,9 +201,9 @@ class PolicyTest {
     assertThat(attempts).hasValue(0);
   }
 
-  /** S11: whatever happens to the callers, each permit comes back. */
+  /** Whatever happens to the callers, each permit comes back. */
   @Test
-  void s11_ten_thousand_virtual_threads_lose_no_permit() throws Exception {
+  void ten_thousand_virtual_threads_lose_no_permit() throws Exception {
     Policy policy = policy("timeout=1s, attemptTimeout=20ms, attempts=2, limitMin=64, limitMax=64");
     SeededRandom random = new SeededRandom(11);
     List<Thread> callers = new ArrayList<>();

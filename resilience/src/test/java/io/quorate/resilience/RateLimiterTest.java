@@ -27,10 +27,10 @@ class RateLimiterTest {
     return RateLimiter.of(permits, SECOND, burst, keysMax, world.ticker());
   }
 
-  /** S14: at most rate * T + burst in any window, however the calls come. */
+  /** At most rate * T + burst in any window, however the calls come. */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void s14_no_window_has_more_than_allowed(long seed) {
+  void no_window_has_more_than_allowed(long seed) {
     RateLimiter limiter = limiter(100, 10, 10);
     SeededRandom random = new SeededRandom(seed);
     Deque<Long> granted = new ArrayDeque<>();

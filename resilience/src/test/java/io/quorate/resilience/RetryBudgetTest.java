@@ -10,7 +10,7 @@ class RetryBudgetTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
   @Test
-  void s1_calls_that_all_fail_make_a_fifth_more_load() {
+  void calls_that_all_fail_make_a_fifth_more_load() {
     RetryBudget budget = new RetryBudget(0.2, 1, 0);
     int retries = 0;
     for (int call = 0; call < 10_000; call++) {
@@ -23,7 +23,7 @@ class RetryBudgetTest {
   }
 
   @Test
-  void s2_the_budget_fills_again_when_calls_succeed() {
+  void the_budget_fills_again_when_calls_succeed() {
     RetryBudget budget = new RetryBudget(0.2, 0, 0);
     assertThat(budget.tryRetry(0)).isFalse();
 

@@ -85,9 +85,9 @@ class ServerLimitTest {
     }
   }
 
-  /** S12: whatever becomes of a call, its place is free again. */
+  /** Whatever becomes of a call, its place is free again. */
   @Test
-  void s12_a_call_that_ends_in_any_way_leaves_its_place() throws Exception {
+  void a_call_that_ends_in_any_way_leaves_its_place() throws Exception {
     try (TestServer server = server(1)) {
       ManagedChannel channel = server.channel();
       begin(channel, CallOptions.DEFAULT).cancel(true);
@@ -147,9 +147,9 @@ class ServerLimitTest {
     }
   }
 
-  /** S1, through three layers that each try three times: 27 calls of one without a budget. */
+  /** Through three layers that each try three times: 27 calls of one without a budget. */
   @Test
-  void s1_layers_of_retries_do_not_multiply() throws Exception {
+  void layers_of_retries_do_not_multiply() throws Exception {
     AtomicInteger load = new AtomicInteger();
     String config = "timeout=1h, pauseFirst=1ms, pauseMax=1ms, retriesPerSecond=0";
     try (TestServer last =

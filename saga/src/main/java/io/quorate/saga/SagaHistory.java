@@ -47,7 +47,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   /**
    * Continues with {@code definition}, migrating to it where the history is of an older version.
    */
-  <I> SagaTurn<I> resume(SagaDefinition<I> definition, Recovery recovery)
+  <I> SagaTransitionBuilder<I> resume(SagaDefinition<I> definition, Recovery recovery)
       throws UnreadableHistoryException {
     SagaFact.Migrated migrated = migrated(definition);
     SagaLedger seen = migrated == null ? ledger : ledger.apply(migrated);
@@ -56,8 +56,9 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       requireNothingThatCouldStillFail(state);
     }
     boolean isFirstStart = lastSeq == 0 && recovery.history().getFirst().due() != null;
-    SagaTurn<I> turn =
-        new SagaTurn<>(asked(state, isFirstStart, recovery.afterCrash()), recovery.now());
+    SagaTransitionBuilder<I> turn =
+        new SagaTransitionBuilder<>(
+            asked(state, isFirstStart, recovery.afterCrash()), recovery.now());
     if (isFirstStart) {
       turn.markFirstStart();
     }

@@ -18,7 +18,8 @@ final class SagaLocks {
    *
    * @param holder who holds the lock
    */
-  static <I> void waitFor(SagaTurn<I> turn, Step<I, ?> step, String lock, TxId holder) {
+  static <I> void waitFor(
+      SagaTransitionBuilder<I> turn, Step<I, ?> step, String lock, TxId holder) {
     SagaState.LockWait earlier = turn.state().lockWaits().get(step.name());
     Instant since = earlier == null ? turn.now() : earlier.since();
     int tries = earlier == null ? 1 : earlier.tries() + 1;
@@ -29,7 +30,7 @@ final class SagaLocks {
   }
 
   /** Whether the step has waited as long as it may. */
-  static <I> boolean waitedEnough(SagaTurn<I> turn, Step<I, ?> step) {
+  static <I> boolean waitedEnough(SagaTransitionBuilder<I> turn, Step<I, ?> step) {
     SagaState.LockWait wait = turn.state().lockWaits().get(step.name());
     return wait == null
         ? step.lockWait().isZero()

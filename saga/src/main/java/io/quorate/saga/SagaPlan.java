@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * waited for it leave nothing behind. The saga ends when nothing is left to do.
  */
 final class SagaPlan<I> {
-  private final SagaTurn<I> turn;
+  private final SagaTransitionBuilder<I> turn;
   private final Map<String, TxId> busyLocks;
 
   /**
    * @param busyLocks locks just found held by others, with their holders: waited for, not asked for
    */
-  SagaPlan(SagaTurn<I> turn, Map<String, TxId> busyLocks) {
+  SagaPlan(SagaTransitionBuilder<I> turn, Map<String, TxId> busyLocks) {
     this.turn = turn;
     this.busyLocks = busyLocks;
   }

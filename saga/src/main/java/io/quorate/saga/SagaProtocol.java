@@ -80,7 +80,7 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
             Map.of(),
             Map.of(),
             false);
-    SagaTurn<I> turn = new SagaTurn<>(state, now, id().encode());
+    SagaTransitionBuilder<I> turn = new SagaTransitionBuilder<>(state, now, id().encode());
     turn.write(began);
     turn.emit(new TxEvent.Began(tx, id()));
     return new SagaPlan<>(turn, busyLocks).advance();
@@ -128,7 +128,7 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
   public Transition<SagaState<I>> recover(Recovery recovery, Map<String, TxId> busyLocks)
       throws UnreadableHistoryException {
     SagaHistory read = SagaHistory.read(recovery.history());
-    SagaTurn<I> turn = read.resume(definition, recovery);
+    SagaTransitionBuilder<I> turn = read.resume(definition, recovery);
     if (turn.state().ledger().ended() == null) {
       turn.emit(new TxEvent.Recovered(turn.tx(), id(), recovery.history().size()));
     }
@@ -145,7 +145,7 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
       }
       return Transition.stay(state);
     }
-    SagaTurn<I> turn = new SagaTurn<>(state, input.now());
+    SagaTransitionBuilder<I> turn = new SagaTransitionBuilder<>(state, input.now());
     SagaPlan<I> plan = new SagaPlan<>(turn, busyLocks);
     switch (input) {
       case Input.Reply(Call call, Verdict verdict, Instant now) -> {

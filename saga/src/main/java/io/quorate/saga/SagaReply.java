@@ -35,10 +35,10 @@ final class SagaReply<I> {
    */
   private static final Duration POLL_UNWRITTEN_MAX = Duration.ofSeconds(10);
 
-  private final SagaTurn<I> turn;
+  private final SagaTransitionBuilder<I> turn;
   private final SagaPlan<I> plan;
 
-  SagaReply(SagaTurn<I> turn, SagaPlan<I> plan) {
+  SagaReply(SagaTransitionBuilder<I> turn, SagaPlan<I> plan) {
     this.turn = turn;
     this.plan = plan;
   }

@@ -21,10 +21,10 @@ import java.util.List;
  * </pre>
  */
 final class SagaResolution<I> {
-  private final SagaTurn<I> turn;
+  private final SagaTransitionBuilder<I> turn;
   private final SagaPlan<I> plan;
 
-  SagaResolution(SagaTurn<I> turn, SagaPlan<I> plan) {
+  SagaResolution(SagaTransitionBuilder<I> turn, SagaPlan<I> plan) {
     this.turn = turn;
     this.plan = plan;
   }

@@ -17,14 +17,15 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The state that all scopes of one open transaction share. */
 final class Interaction {
   private final TransactionRuntime runtime;
-  private final Registry registry;
-  private final Awaited awaited;
+  private final ParticipantTable registry;
+  private final PendingReservations awaited;
   private final TxId tx;
 
   /** Of branches and scopes. */
   private final Set<String> names = ConcurrentHashMap.newKeySet();
 
-  Interaction(TransactionRuntime runtime, Registry registry, Awaited awaited, TxId tx) {
+  Interaction(
+      TransactionRuntime runtime, ParticipantTable registry, PendingReservations awaited, TxId tx) {
     this.runtime = runtime;
     this.registry = registry;
     this.awaited = awaited;
@@ -36,10 +37,10 @@ final class Interaction {
   }
 
   void take(String name) {
-    if (names.size() >= Registry.BRANCHES_MAX) {
+    if (names.size() >= ParticipantTable.BRANCHES_MAX) {
       throw new IllegalArgumentException(
           "%s: one more than %d branches and scopes (expected: no more)"
-              .formatted(name, Registry.BRANCHES_MAX));
+              .formatted(name, ParticipantTable.BRANCHES_MAX));
     }
     if (!names.add(name)) {
       throw new IllegalArgumentException(

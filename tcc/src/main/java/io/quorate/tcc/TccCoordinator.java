@@ -54,13 +54,16 @@ public final class TccCoordinator implements AutoCloseable {
   private static final ProtocolId PROTOCOL = new ProtocolId("tcc", "transaction", 1);
 
   private final TransactionRuntime runtime;
-  private final Registry registry;
+  private final ParticipantTable registry;
   private final TccConfig config;
-  private final Awaited awaited;
+  private final PendingReservations awaited;
   private final @Nullable HeldSweeper sweeper;
 
   private TccCoordinator(
-      TransactionRuntime runtime, Registry registry, TccConfig config, Awaited awaited) {
+      TransactionRuntime runtime,
+      ParticipantTable registry,
+      TccConfig config,
+      PendingReservations awaited) {
     this.runtime = runtime;
     this.registry = registry;
     this.config = config;
@@ -88,8 +91,8 @@ public final class TccCoordinator implements AutoCloseable {
   public static TccCoordinator open(
       TransactionLog log, TccConfig config, Participant<?, ?>... participants)
       throws EpochHeldException {
-    Registry registry = new Registry(participants);
-    Awaited awaited = new Awaited();
+    ParticipantTable registry = new ParticipantTable(participants);
+    PendingReservations awaited = new PendingReservations();
     RuntimeConfig observed = config.runtime().observedBy(awaited);
     TransactionRuntime runtime =
         TransactionRuntime.open(log, List.of(protocol(config, registry)), observed);
@@ -102,10 +105,10 @@ public final class TccCoordinator implements AutoCloseable {
    */
   public static TransactionProtocol<?> protocol(
       TccConfig config, Participant<?, ?>... participants) {
-    return protocol(config, new Registry(participants));
+    return protocol(config, new ParticipantTable(participants));
   }
 
-  private static TransactionProtocol<?> protocol(TccConfig config, Registry registry) {
+  private static TransactionProtocol<?> protocol(TccConfig config, ParticipantTable registry) {
     if (config.lease() != null) {
       for (Participant<?, ?> participant : registry.all()) {
         if (!participant.asks()) {
@@ -122,11 +125,11 @@ public final class TccCoordinator implements AutoCloseable {
 
   /** The input of {@link #protocol}: a transaction whose reservations are all known. */
   public static byte[] plan(Duration timeout, Reservation<?>... reservations) {
-    return opening(Registry.of(reservations), timeout, reservations);
+    return opening(ParticipantTable.of(reservations), timeout, reservations);
   }
 
   private static byte[] opening(
-      Registry registry, Duration timeout, Reservation<?>... reservations) {
+      ParticipantTable registry, Duration timeout, Reservation<?>... reservations) {
     var plans = registry.plans("", reservations);
     if (plans.stream().map(plan -> plan.name()).distinct().count() < plans.size()) {
       throw new IllegalArgumentException(
@@ -257,9 +260,10 @@ public final class TccCoordinator implements AutoCloseable {
       value =
           returned.encode(
               work.run(new TccScope(new Interaction(runtime, registry, awaited, id), "")));
-      if (value.length > Registry.VALUE_BYTES_MAX) {
+      if (value.length > ParticipantTable.VALUE_BYTES_MAX) {
         throw new IllegalArgumentException(
-            "value: %d bytes (expected: <= %d)".formatted(value.length, Registry.VALUE_BYTES_MAX));
+            "value: %d bytes (expected: <= %d)"
+                .formatted(value.length, ParticipantTable.VALUE_BYTES_MAX));
       }
     } catch (Refusal refusal) {
       giveUp(id, refusal.reason());

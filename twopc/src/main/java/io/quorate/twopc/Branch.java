@@ -26,7 +26,7 @@ interface Branch {
   Connection connection() throws SQLException;
 
   /** Its connection; {@code null} for a resource that the application has enlisted itself. */
-  @Nullable EnlistedConnection pinned();
+  @Nullable EnlistedConnection enlistedConnection();
 
   /** Whether neither phase has begun. */
   boolean isWorking();

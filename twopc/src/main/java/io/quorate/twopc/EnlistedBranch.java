@@ -92,7 +92,7 @@ final class EnlistedBranch {
 
   /** See {@link EnlistedConnection#commitOrder}. */
   int commitOrder() {
-    EnlistedConnection pinned = branch.pinned();
+    EnlistedConnection pinned = branch.enlistedConnection();
     return pinned == null ? 0 : pinned.commitOrder();
   }
 

@@ -48,7 +48,7 @@ final class InDoubtRecovery {
   void expire() {
     long now = ticker.nanos();
     for (TwoPhaseTransaction tx : branches.live().values()) {
-      if ((tx.deadlineNanos() - now < 0 && tx.turn(Stage.ACTIVE, Stage.EXPIRED))
+      if ((tx.deadlineNanos() - now < 0 && tx.compareAndSetStage(Stage.ACTIVE, Stage.EXPIRED))
           || (tx.isUnattended() && tx.endChecks())) {
         LOGGER.warn("transaction out of time tx={}", tx.id());
         branches.live().remove(tx.id());

@@ -79,11 +79,11 @@ final class LastResourceCommit {
     return part.branch() instanceof PostgresBranch branch
         && inSamePool.contains(branch.participant())
         && part.commitOrder() == firstToCommit.commitOrder()
-        && !branch.pinned().session().mayResolveOtherwise();
+        && !branch.enlistedConnection().session().mayResolveOtherwise();
   }
 
   CompletableFuture<Outcome<TxId>> commit(
-      Ending ending,
+      TransactionCompletion ending,
       TwoPhaseTransaction tx,
       EnlistedBranch[] writers,
       EnlistedBranch mine,
@@ -160,7 +160,11 @@ final class LastResourceCommit {
 
   /** Continues with the result of the COMMIT; {@code null} as long as that is not known. */
   private static @Nullable CompletableFuture<Outcome<TxId>> settle(
-      Ending ending, TwoPhaseTransaction tx, PreparedBranches held, Instant at, Verdict fate) {
+      TransactionCompletion ending,
+      TwoPhaseTransaction tx,
+      PreparedBranches held,
+      Instant at,
+      Verdict fate) {
     return switch (fate) {
       case Verdict.Ok committed -> {
         tx.keep(held.parts());

@@ -78,7 +78,7 @@ final class PostgresBranch implements Branch {
   }
 
   @Override
-  public EnlistedConnection pinned() {
+  public EnlistedConnection enlistedConnection() {
     return pinned;
   }
 

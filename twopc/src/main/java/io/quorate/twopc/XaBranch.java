@@ -131,7 +131,7 @@ final class XaBranch implements Branch {
   }
 
   @Override
-  public @Nullable EnlistedConnection pinned() {
+  public @Nullable EnlistedConnection enlistedConnection() {
     return pinned;
   }
 

@@ -34,10 +34,10 @@ final class Picture {
         </style>
       """;
 
-  private final Trouble trouble;
+  private final Scenario trouble;
   private final StringBuilder out = new StringBuilder();
 
-  private Picture(Trouble trouble) {
+  private Picture(Scenario trouble) {
     this.trouble = trouble;
   }
 
@@ -46,7 +46,7 @@ final class Picture {
    *
    * @param lines by the names of the subjects
    */
-  static String of(Trouble trouble, Map<String, TimeLine> lines) {
+  static String of(Scenario trouble, Map<String, TimeLine> lines) {
     return new Picture(trouble).draw(lines);
   }
 
@@ -78,13 +78,13 @@ final class Picture {
   }
 
   private static double x(int left, double seconds) {
-    return left + seconds * PLOT_WIDTH / Trouble.WATCHED.toSeconds();
+    return left + seconds * PLOT_WIDTH / Scenario.WATCHED.toSeconds();
   }
 
   private void plot(int left, String title, double max, List<List<Double>> curves) {
     int bottom = TOP + PLOT_HEIGHT;
-    double from = x(left, (double) Trouble.CALM.toSeconds());
-    double to = x(left, (double) Trouble.CALM.plus(trouble.lasts()).toSeconds());
+    double from = x(left, (double) Scenario.CALM.toSeconds());
+    double to = x(left, (double) Scenario.CALM.plus(trouble.lasts()).toSeconds());
     add("<text x=\"%d\" y=\"%d\">%s</text>", left, TOP - 14, title);
     add(
         "<rect class=\"trouble\" x=\"%.0f\" y=\"%d\" width=\"%.0f\" height=\"%d\"/>",
@@ -95,7 +95,7 @@ final class Picture {
           "<text x=\"%d\" y=\"%d\" text-anchor=\"end\">%.0f</text>",
           left - 6, bottom + 4 - i * PLOT_HEIGHT / 2, max * i / 2);
     }
-    for (int seconds = 0; seconds <= Trouble.WATCHED.toSeconds(); seconds += 10) {
+    for (int seconds = 0; seconds <= Scenario.WATCHED.toSeconds(); seconds += 10) {
       add(
           "<text x=\"%.0f\" y=\"%d\" text-anchor=\"middle\">%d s</text>",
           x(left, seconds), bottom + 18, seconds);

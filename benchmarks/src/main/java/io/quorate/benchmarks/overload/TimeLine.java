@@ -23,10 +23,10 @@ public final class TimeLine {
   /** A call. */
   record Ended(long beganNanos, long tookNanos, boolean isCritical, boolean hasSucceeded) {}
 
-  private final Trouble trouble;
+  private final Scenario trouble;
   private final Collection<Ended> calls = new ConcurrentLinkedQueue<>();
 
-  TimeLine(Trouble trouble) {
+  TimeLine(Scenario trouble) {
     this.trouble = trouble;
   }
 
@@ -45,7 +45,7 @@ public final class TimeLine {
   /** Successful calls in each second, for each step. */
   List<Double> goodput() {
     List<Double> points = new ArrayList<>();
-    for (long at = 0; at < Trouble.WATCHED.toNanos(); at += STEP.toNanos()) {
+    for (long at = 0; at < Scenario.WATCHED.toNanos(); at += STEP.toNanos()) {
       int succeeded = between(at, at + STEP.toNanos(), Ended::hasSucceeded).size();
       points.add(succeeded * 1e9 / STEP.toNanos());
     }
@@ -55,7 +55,7 @@ public final class TimeLine {
   /** After how many milliseconds nine of ten calls had an answer or a failure, for each step. */
   List<Double> latency() {
     List<Double> points = new ArrayList<>();
-    for (long at = 0; at < Trouble.WATCHED.toNanos(); at += STEP.toNanos()) {
+    for (long at = 0; at < Scenario.WATCHED.toNanos(); at += STEP.toNanos()) {
       List<Long> all =
           between(at, at + STEP.toNanos(), call -> true).stream()
               .map(Ended::tookNanos)
@@ -68,25 +68,25 @@ public final class TimeLine {
 
   /** How many of the calls that could succeed during the trouble did so, in percent. */
   double succeeded() {
-    long from = Trouble.CALM.toNanos();
+    long from = Scenario.CALM.toNanos();
     long to = from + trouble.lasts().toNanos();
     return Math.min(100, 100 * between(from, to, Ended::hasSucceeded).size() / trouble.possible());
   }
 
   /** How many critical calls succeeded during the trouble, in percent. */
   double criticalSucceeded() {
-    long from = Trouble.CALM.toNanos();
+    long from = Scenario.CALM.toNanos();
     List<Ended> critical = between(from, from + trouble.lasts().toNanos(), Ended::isCritical);
     return 100.0 * critical.stream().filter(Ended::hasSucceeded).count() / critical.size();
   }
 
   /** After how many seconds most calls succeeded again, for good. */
   double recovery() {
-    long end = Trouble.CALM.plus(trouble.lasts()).toNanos();
+    long end = Scenario.CALM.plus(trouble.lasts()).toNanos();
     double needed = WORKS * trouble.possible(end) * OBSERVED.toSeconds();
     long recovered = end;
     for (long at = end;
-        at + OBSERVED.toNanos() <= Trouble.WATCHED.toNanos();
+        at + OBSERVED.toNanos() <= Scenario.WATCHED.toNanos();
         at += STEP.toNanos()) {
       if (between(at, at + OBSERVED.toNanos(), Ended::hasSucceeded).size() < needed) {
         recovered = at + STEP.toNanos();

@@ -90,7 +90,7 @@ public final class SafetyRun {
     Files.deleteIfExists(log);
     Database first = postgres.create(FIRST);
     Database second = postgres.create(SECOND);
-    try (Wire wire = new Wire(mariadb == null ? postgres.port() : mariadb.port());
+    try (FaultProxy wire = new FaultProxy(mariadb == null ? postgres.port() : mariadb.port());
         PostgresServer replica =
             trap == Trap.FAILOVER ? PostgresServer.start(work.resolve("replica")) : null;
         Stage stage =
@@ -100,7 +100,7 @@ public final class SafetyRun {
                     TransferProcess.start(classPaths, processes, subject, directory, place, log),
                 postgres,
                 withReplica(place(trap, wire, first, second, directory, mariadb), replica))) {
-      return stage.finding(trap, new Plot(stage, stopMax).play(trap));
+      return stage.finding(trap, new FaultScript(stage, stopMax).play(trap));
     } catch (InterruptedException interrupted) {
       throw interrupted;
     } catch (Exception failed) {
@@ -115,7 +115,7 @@ public final class SafetyRun {
 
   private Stage.Place place(
       Trap trap,
-      Wire wire,
+      FaultProxy wire,
       Database first,
       Database second,
       Path directory,
@@ -157,7 +157,7 @@ public final class SafetyRun {
             Bank.replica(replica.create(SECOND)));
   }
 
-  private String through(Wire wire, Database database) {
+  private String through(FaultProxy wire, Database database) {
     return database.url().replace(":" + postgres.port() + "/", ":" + wire.port() + "/");
   }
 }

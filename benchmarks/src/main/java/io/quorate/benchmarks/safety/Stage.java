@@ -36,7 +36,7 @@ final class Stage implements AutoCloseable {
    * @param seenFirst the first as the application sees it
    * @param seenSecond the second one's address as the application sees it
    */
-  record Place(Wire wire, Database seenFirst, String seenSecond, Bank first, Bank second) {}
+  record Place(FaultProxy wire, Database seenFirst, String seenSecond, Bank first, Bank second) {}
 
   Stage(SubjectSpec subject, Application application, PostgresServer server, Place place) {
     this.subject = subject;
@@ -45,7 +45,7 @@ final class Stage implements AutoCloseable {
     this.place = place;
   }
 
-  Wire wire() {
+  FaultProxy wire() {
     return place.wire;
   }
 

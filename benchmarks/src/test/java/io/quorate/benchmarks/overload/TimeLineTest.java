@@ -17,10 +17,10 @@ class TimeLineTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
   /** Calls that come evenly, of which those within a time fail. */
-  private static TimeLine line(Trouble trouble, double failFrom, double failTo) {
+  private static TimeLine line(Scenario trouble, double failFrom, double failTo) {
     TimeLine line = new TimeLine(trouble);
     double at = 0;
-    while (at < Trouble.WATCHED.toNanos()) {
+    while (at < Scenario.WATCHED.toNanos()) {
       boolean isFailing = at >= failFrom * SECOND && at < failTo * SECOND;
       line.add(new Ended((long) at, isFailing ? SECOND : SECOND / 20, true, !isFailing));
       at += SECOND / trouble.load((long) at);
@@ -30,33 +30,33 @@ class TimeLineTest {
 
   @Test
   void a_service_that_works_again_at_once_has_no_recovery() {
-    assertThat(line(Trouble.BROWN_OUT, 8, 18).recovery()).isZero();
-    assertThat(line(Trouble.STALL, 8, 10).recovery()).isZero();
+    assertThat(line(Scenario.BROWN_OUT, 8, 18).recovery()).isZero();
+    assertThat(line(Scenario.STALL, 8, 10).recovery()).isZero();
   }
 
   @Test
   void recovery_is_the_time_until_most_calls_succeed_again() {
-    assertThat(line(Trouble.BROWN_OUT, 8, 23).recovery()).isBetween(4.0, 5.0);
-    assertThat(line(Trouble.STALL, 8, 30).recovery()).isGreaterThan(17);
+    assertThat(line(Scenario.BROWN_OUT, 8, 23).recovery()).isBetween(4.0, 5.0);
+    assertThat(line(Scenario.STALL, 8, 30).recovery()).isGreaterThan(17);
   }
 
   @Test
   void success_is_a_share_of_what_the_service_could_do() {
-    assertThat(line(Trouble.OVERLOAD, 8, 18).succeeded()).isZero();
-    assertThat(line(Trouble.OVERLOAD, 8, 13).succeeded()).isEqualTo(100);
-    assertThat(line(Trouble.OVERLOAD, 8, 13).criticalSucceeded()).isBetween(49.0, 51.0);
-    assertThat(Trouble.STALL.possible()).as("calls that take too long").isZero();
+    assertThat(line(Scenario.OVERLOAD, 8, 18).succeeded()).isZero();
+    assertThat(line(Scenario.OVERLOAD, 8, 13).succeeded()).isEqualTo(100);
+    assertThat(line(Scenario.OVERLOAD, 8, 13).criticalSucceeded()).isBetween(49.0, 51.0);
+    assertThat(Scenario.STALL.possible()).as("calls that take too long").isZero();
   }
 
   @Test
   void a_picture_has_two_curves_for_each_subject() throws Exception {
     Map<String, TimeLine> lines = new LinkedHashMap<>();
-    lines.put("one", line(Trouble.BROWN_OUT, 8, 18));
-    lines.put("two", line(Trouble.BROWN_OUT, 8, 28));
+    lines.put("one", line(Scenario.BROWN_OUT, 8, 18));
+    lines.put("two", line(Scenario.BROWN_OUT, 8, 28));
     Document picture =
         DocumentBuilderFactory.newInstance()
             .newDocumentBuilder()
-            .parse(new InputSource(new StringReader(Picture.of(Trouble.BROWN_OUT, lines))));
+            .parse(new InputSource(new StringReader(Picture.of(Scenario.BROWN_OUT, lines))));
     int curves = 0;
     for (int i = 0; i < picture.getElementsByTagName("path").getLength(); i++) {
       String path =

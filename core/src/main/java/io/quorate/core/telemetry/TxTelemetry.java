@@ -62,7 +62,7 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
   private final TxMetrics metrics;
   private final Ticker ticker;
   private final Function<TxId, SpanContext> origins;
-  private final Stretches stretches = new Stretches(FOLLOWED_MAX);
+  private final TransactionSpans stretches = new TransactionSpans(FOLLOWED_MAX);
 
   private TxTelemetry(
       OpenTelemetry openTelemetry, Ticker ticker, Function<TxId, SpanContext> origins) {
@@ -130,7 +130,7 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
             .setNoParent()
             .setAttribute(TxAttributes.RECOVERED, true)
             .setAttribute("quorate.tx.records", (long) recovered.records());
-    Stretch before = stretches.get(recovered.tx());
+    TransactionSpan before = stretches.get(recovered.tx());
     SpanContext link = before != null ? before.spanContext() : origins.apply(recovered.tx());
     if (link.isValid()) {
       span.addLink(link);
@@ -153,8 +153,8 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
   }
 
   /** The transaction's open span, or a new one linked to the previous one. */
-  private @Nullable Stretch resumed(TxId tx) {
-    Stretch before = stretches.get(tx);
+  private @Nullable TransactionSpan resumed(TxId tx) {
+    TransactionSpan before = stretches.get(tx);
     if (before == null || !before.isOver()) {
       return before;
     }
@@ -174,21 +174,21 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
         .setAttribute(TxAttributes.VERSION, (long) protocol.version());
   }
 
-  private Stretch follow(
+  private TransactionSpan follow(
       TxId tx,
       @Nullable ProtocolId protocol,
       SpanBuilder builder,
       Context parent,
       @Nullable Long beganNanos) {
     Span span = builder.startSpan();
-    Stretch stretch = new Stretch(protocol, span, parent.with(span), beganNanos);
+    TransactionSpan stretch = new TransactionSpan(protocol, span, parent.with(span), beganNanos);
     stretches.put(tx, stretch);
     return stretch;
   }
 
   private void called(TxEvent.Called called) {
     BranchRef ref = called.ref();
-    Stretch stretch = resumed(called.tx());
+    TransactionSpan stretch = resumed(called.tx());
     if (stretch == null) {
       return;
     }
@@ -204,12 +204,12 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
             .setAttribute(TxAttributes.EPOCH, ref.epoch().number())
             .startSpan();
     Context context = stretch.context().with(span);
-    stretch.open(new Stretch.OpenCall(ref, span, context, ticker.nanos()));
+    stretch.open(new TransactionSpan.OpenCall(ref, span, context, ticker.nanos()));
   }
 
   private void answered(TxEvent.Answered answered) {
-    Stretch stretch = stretches.get(answered.tx());
-    Stretch.OpenCall call = stretch == null ? null : stretch.close(answered.ref());
+    TransactionSpan stretch = stretches.get(answered.tx());
+    TransactionSpan.OpenCall call = stretch == null ? null : stretch.close(answered.ref());
     if (stretch == null || call == null) {
       return;
     }
@@ -283,7 +283,7 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
             .put("quorate.tx.why", parked.why())
             .put("quorate.tx.attempts", (long) parked.attempts())
             .build());
-    Stretch stretch = stretches.get(parked.tx());
+    TransactionSpan stretch = stretches.get(parked.tx());
     if (stretch != null) {
       stretch.park(parked.branch() + ": " + parked.why());
     }
@@ -291,7 +291,7 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
 
   private void ended(TxEvent.Ended ended) {
     String outcome = ended.done() ? "done" : "undone";
-    Stretch stretch = stretches.remove(ended.tx());
+    TransactionSpan stretch = stretches.remove(ended.tx());
     Long beganNanos = stretch == null ? null : stretch.beganNanos();
     metrics.ended(
         stretch == null ? null : stretch.protocol(),
@@ -303,14 +303,14 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
   }
 
   private void mark(TxId tx, String name, Attributes attributes) {
-    Stretch stretch = stretches.get(tx);
+    TransactionSpan stretch = stretches.get(tx);
     if (stretch != null) {
       stretch.span().addEvent(name, attributes);
     }
   }
 
   private @Nullable ProtocolId protocolOf(TxId tx) {
-    Stretch stretch = stretches.get(tx);
+    TransactionSpan stretch = stretches.get(tx);
     return stretch == null ? null : stretch.protocol();
   }
 
@@ -324,7 +324,7 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
    */
   public TraceHeaders traceHeaders() {
     return ref -> {
-      Stretch stretch = stretches.get(ref.tx());
+      TransactionSpan stretch = stretches.get(ref.tx());
       return stretch == null ? Map.of() : TraceHeaders.of(stretch.contextOf(ref));
     };
   }
@@ -337,7 +337,7 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
 
   @Override
   public Scope around(BranchRef ref) {
-    Stretch stretch = stretches.get(ref.tx());
+    TransactionSpan stretch = stretches.get(ref.tx());
     return entered(stretch == null ? Context.current() : stretch.contextOf(ref));
   }
 

@@ -63,7 +63,7 @@ public final class WriteAheadLog implements AutoCloseable {
   private final ReentrantLock closing = new ReentrantLock();
   private boolean closed;
 
-  private WriteAheadLog(Opening opening) {
+  private WriteAheadLog(WalOpener opening) {
     disk = opening.disk;
     config = opening.config;
     inline = opening.runtime.inline();
@@ -120,7 +120,7 @@ public final class WriteAheadLog implements AutoCloseable {
     requireNonNull(runtime, "runtime");
     requireNonNull(judge, "judge");
     Housekeeper housekeeper = new Housekeeper(runtime.inline());
-    Opening opening = new Opening(disk, config, runtime, housekeeper, judge);
+    WalOpener opening = new WalOpener(disk, config, runtime, housekeeper, judge);
     try {
       WriteAheadLog log = new WriteAheadLog(housekeeper.call(opening::open));
       log.start(opening.hasSpare);
@@ -133,7 +133,7 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /** What to throw where opening threw; an error, or what {@code judge} threw, as it is. */
-  private static RuntimeException unopened(Opening opening, Throwable e) {
+  private static RuntimeException unopened(WalOpener opening, Throwable e) {
     if (e instanceof Error error) {
       throw error;
     }

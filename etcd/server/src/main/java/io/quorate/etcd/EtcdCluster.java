@@ -48,7 +48,7 @@ public final class EtcdCluster implements AutoCloseable {
   private record Link(int one, int other) {}
 
   private final LocalNetwork network = new LocalNetwork();
-  private final List<Place> places = new ArrayList<>();
+  private final List<MemberSpec> places = new ArrayList<>();
   private final List<@Nullable EtcdMember> members = new ArrayList<>();
   private final List<Integer> ports = new ArrayList<>();
   private final Set<Link> cut = new HashSet<>();
@@ -64,7 +64,7 @@ public final class EtcdCluster implements AutoCloseable {
     try {
       for (int node = 1; node <= nodes; node++) {
         Path its = directory.resolve("node" + node);
-        Place place = new Place(node, nodes, its, isDurable, network);
+        MemberSpec place = new MemberSpec(node, nodes, its, isDurable, network);
         EtcdMember member = place.start(0);
         places.add(place);
         members.add(member);
@@ -122,7 +122,7 @@ public final class EtcdCluster implements AutoCloseable {
 
   /** Where clients connect to, as URLs: those of all nodes, running or not. */
   public List<String> endpoints() {
-    return ports.stream().map(port -> "http://" + Place.HOST + ":" + port).toList();
+    return ports.stream().map(port -> "http://" + MemberSpec.HOST + ":" + port).toList();
   }
 
   /** The port of a node. */

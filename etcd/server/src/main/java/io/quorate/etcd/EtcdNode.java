@@ -58,7 +58,7 @@ public final class EtcdNode implements AutoCloseable {
 
   private static EtcdNode start(Path directory, boolean isDurable, int port, Runnable afterwards)
       throws IOException {
-    EtcdMember member = new Place(1, 1, directory, isDurable, new LocalNetwork()).start(port);
+    EtcdMember member = new MemberSpec(1, 1, directory, isDurable, new LocalNetwork()).start(port);
     member.node().campaign(); // Nobody else can lead.
     return new EtcdNode(member, afterwards);
   }
@@ -70,7 +70,7 @@ public final class EtcdNode implements AutoCloseable {
 
   /** Where clients connect to, as a URL. */
   public String endpoint() {
-    return Place.endpoint(member);
+    return MemberSpec.endpoint(member);
   }
 
   /** Ends all calls and stops the node. Idempotent. */

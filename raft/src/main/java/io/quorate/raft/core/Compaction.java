@@ -10,7 +10,7 @@ final class Compaction {
   private Compaction() {}
 
   /** Keeps the last entries, and more of them for a follower that still needs them. */
-  static void snapshotTaken(CoreState state, @Nullable Leader leading, SnapshotMark mark) {
+  static void snapshotTaken(CoreState state, @Nullable Leader leader, SnapshotMark mark) {
     if (mark.index() <= state.snapshot.index() || mark.index() > state.applyIndex) {
       return;
     }
@@ -18,15 +18,15 @@ final class Compaction {
     LogIndex log = state.log;
     long retain = state.config.retainBytesMax();
     long tail = log.firstOfTail(retain / 8) - 1;
-    long wanted = leading == null ? tail : Math.min(tail, leading.wantedFrom());
-    upTo(state, leading, Math.max(wanted, log.firstOfTail(retain) - 1));
+    long wanted = leader == null ? tail : Math.min(tail, leader.wantedFrom());
+    upTo(state, leader, Math.max(wanted, log.firstOfTail(retain) - 1));
   }
 
   /** Neither beyond the snapshot, nor beyond one by which a follower catches up. */
-  static void upTo(CoreState state, @Nullable Leader leading, long index) {
+  static void upTo(CoreState state, @Nullable Leader leader, long index) {
     long gone = Math.min(state.snapshot.index(), index);
-    if (leading != null && state.hasRoom) {
-      gone = beforeCatchUps(state, leading.followers, gone);
+    if (leader != null && state.hasRoom) {
+      gone = beforeCatchUps(state, leader.followers, gone);
     }
     long before = state.log.baseIndex();
     if (gone > before && state.log.compactTo(gone) > before) {

@@ -11,7 +11,7 @@ import io.quorate.raft.quorum.VoteResult;
  */
 final class Elections {
   private final CoreState state;
-  private final StartExchange starts;
+  private final IncarnationHandshake starts;
 
   /**
    * The voters that have granted their vote in the current election, and those that have denied it.
@@ -26,7 +26,7 @@ final class Elections {
   /** The write that makes this candidate's vote for itself durable. */
   private long ownVote;
 
-  Elections(CoreState state, StartExchange starts) {
+  Elections(CoreState state, IncarnationHandshake starts) {
     this.state = state;
     this.starts = starts;
   }

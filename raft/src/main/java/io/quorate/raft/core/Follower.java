@@ -7,7 +7,7 @@ import java.util.List;
 /** Handles the messages of the leader. */
 final class Follower {
   private final CoreState state;
-  private final StartExchange starts;
+  private final IncarnationHandshake starts;
 
   /**
    * While in doubt ({@link Restored#inDoubt}): the index up to which the log must be durable to end
@@ -29,7 +29,7 @@ final class Follower {
   /** Whether a message has shown that the leader knows this node's current boot. */
   private boolean known;
 
-  Follower(CoreState state, StartExchange starts) {
+  Follower(CoreState state, IncarnationHandshake starts) {
     this.state = state;
     this.starts = starts;
     startTerm = state.term;

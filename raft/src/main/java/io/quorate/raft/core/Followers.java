@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 /** The progress of all other members, in the order of their ids. */
 final class Followers {
   private final CoreState state;
-  private final StartExchange starts;
+  private final IncarnationHandshake starts;
   private NodeIds others = NodeIds.none();
   private Progress[] progress = new Progress[0];
   private NodeIds lost = NodeIds.none();
 
-  Followers(CoreState state, StartExchange starts) {
+  Followers(CoreState state, IncarnationHandshake starts) {
     this.state = state;
     this.starts = starts;
     align(state.log.lastIndex() + 1);

@@ -16,7 +16,7 @@ import io.quorate.raft.progress.Progress;
 final class Leader {
   private final CoreState state;
   private final Reads reads;
-  private final StartExchange starts;
+  private final IncarnationHandshake starts;
   private final Lease lease;
   final Followers followers;
   private final Reconfiguration reconfiguration;
@@ -38,7 +38,7 @@ final class Leader {
 
   private long seenAt;
 
-  Leader(CoreState state, Reads reads, StartExchange starts) {
+  Leader(CoreState state, Reads reads, IncarnationHandshake starts) {
     this.state = state;
     this.reads = reads;
     this.starts = starts;

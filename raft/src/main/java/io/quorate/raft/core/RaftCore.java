@@ -37,11 +37,11 @@ import org.jspecify.annotations.Nullable;
 public final class RaftCore {
   private final CoreState state;
   private final Elections elections;
-  private final Follower following;
+  private final Follower follower;
   private final Reads reads;
-  private final StartExchange starts;
-  private final Gate gate;
-  private @Nullable Leader leading;
+  private final IncarnationHandshake starts;
+  private final HandshakeGate gate;
+  private @Nullable Leader leader;
 
   /**
    * Starts a node, as a follower.
@@ -55,10 +55,10 @@ public final class RaftCore {
     requireNonNull(restored, "restored");
     requireNonNull(random, "random");
     state = new CoreState(config, restored, random, nowNanos);
-    starts = new StartExchange(state, restored.starts());
-    gate = new Gate(starts);
+    starts = new IncarnationHandshake(state, restored.starts());
+    gate = new HandshakeGate(starts);
     elections = new Elections(state, starts);
-    following = new Follower(state, starts);
+    follower = new Follower(state, starts);
     reads = new Reads(state);
   }
 
@@ -81,8 +81,8 @@ public final class RaftCore {
       case Input.Tick tick -> tick();
       case Input.EndOfTurn end -> endOfTurn();
       case Input.Propose propose -> {
-        if (leading != null) {
-          leading.propose(propose.commands());
+        if (leader != null) {
+          leader.propose(propose.commands());
         } else {
           out.refused(Refusal.NOT_LEADER);
         }
@@ -92,32 +92,32 @@ public final class RaftCore {
       case Input.StorageFailed failure -> fail();
       case Input.Read read -> reads.read(read.read());
       case Input.Transfer transfer -> {
-        if (leading != null) {
-          leading.transfer(transfer.to());
+        if (leader != null) {
+          leader.transfer(transfer.to());
         } else {
           out.refused(Refusal.NOT_LEADER);
         }
       }
       case Input.ChangeMembership change -> {
-        if (leading != null) {
-          leading.change(change);
+        if (leader != null) {
+          leader.change(change);
         } else {
           out.refused(Refusal.NOT_LEADER);
         }
       }
-      case Input.SnapshotTaken taken -> Compaction.snapshotTaken(state, leading, taken.mark());
+      case Input.SnapshotTaken taken -> Compaction.snapshotTaken(state, leader, taken.mark());
       case Input.SnapshotSent sent -> {
-        if (leading != null) {
-          leading.onSnapshotSent(sent.to(), sent.delivered());
+        if (leader != null) {
+          leader.onSnapshotSent(sent.to(), sent.delivered());
         }
       }
       case Input.Unreachable unreachable -> {
-        if (leading != null) {
-          leading.onUnreachable(unreachable.node());
+        if (leader != null) {
+          leader.onUnreachable(unreachable.node());
         }
       }
       case Input.Campaign campaign -> {
-        if (leading == null) {
+        if (leader == null) {
           elections.preCampaign();
         }
       }
@@ -134,7 +134,7 @@ public final class RaftCore {
 
   private void end() {
     starts.endLoss();
-    following.endDoubt();
+    follower.endDoubt();
     state.advanceApply();
     state.tellRole();
   }
@@ -151,19 +151,19 @@ public final class RaftCore {
     }
     switch (message) {
       case StartMessage.Started started -> {
-        if (leading != null && leading.isOutdatedBy(from, started)) {
+        if (leader != null && leader.isOutdatedBy(from, started)) {
           follow(started.term(), 0);
         }
-        starts.onStarted(from, started, leading != null, leading != null && leading.isReady());
-        if (leading != null) {
-          leading.onStarted(from, started);
+        starts.onStarted(from, started, leader != null, leader != null && leader.isReady());
+        if (leader != null) {
+          leader.onStarted(from, started);
         } else if (started.lost() && started.since() == 0) {
           onLost(from, started.term());
         }
       }
       case StartMessage.StartKnown answer -> {
         starts.onStartKnown(from, answer);
-        if (leading != null && starts.isLost()) {
+        if (leader != null && starts.isLost()) {
           follow(state.term, 0);
         }
       }
@@ -196,8 +196,8 @@ public final class RaftCore {
   }
 
   private void tick() {
-    if (leading != null) {
-      if (!leading.tick()) {
+    if (leader != null) {
+      if (!leader.tick()) {
         follow(state.term, 0);
       }
     } else if (state.now - state.electionDeadline >= 0) {
@@ -206,9 +206,9 @@ public final class RaftCore {
   }
 
   private void endOfTurn() {
-    if (leading == null) {
+    if (leader == null) {
       reads.ask();
-    } else if (!leading.endOfTurn()) {
+    } else if (!leader.endOfTurn()) {
       follow(state.term, 0);
     }
   }
@@ -216,12 +216,12 @@ public final class RaftCore {
   private void persisted(long write) {
     state.writes.persisted(write, state.out);
     starts.persisted();
-    following.persisted();
+    follower.persisted();
     if (elections.isOwnVoteDue() && elections.onReply(state.self, true)) {
       lead();
     }
-    if (leading != null) {
-      leading.advanceCommit();
+    if (leader != null) {
+      leader.advanceCommit();
     }
   }
 
@@ -232,10 +232,10 @@ public final class RaftCore {
     state.tellRole();
   }
 
-  private void follow(long term, long leader) {
-    boolean changes = leading != null || term != state.term || leader != state.leader;
-    leading = null;
-    state.become(Role.FOLLOWER, term, term > state.term ? 0 : state.vote, leader);
+  private void follow(long term, long leaderId) {
+    boolean changes = leader != null || term != state.term || leaderId != state.leader;
+    leader = null;
+    state.become(Role.FOLLOWER, term, term > state.term ? 0 : state.vote, leaderId);
     if (changes) {
       reads.startOver();
     }
@@ -245,7 +245,7 @@ public final class RaftCore {
     state.become(Role.LEADER, state.term, state.vote, state.self);
     state.heardNanos = state.now;
     reads.startOver();
-    leading = new Leader(state, reads, starts);
+    leader = new Leader(state, reads, starts);
   }
 
   private void receive(long from, Message message) {
@@ -274,26 +274,26 @@ public final class RaftCore {
       }
       case Message.Append append -> {
         hear(from);
-        following.onAppend(from, append);
+        follower.onAppend(from, append);
       }
       case Message.InstallSnapshot install -> {
         hear(from);
-        following.onInstallSnapshot(from, install);
+        follower.onInstallSnapshot(from, install);
       }
       case Message.Heartbeat heartbeat -> {
         state.nextPriority = heartbeat.priority();
         hear(from);
         state.send(from, new Message.HeartbeatAck(state.term, heartbeat.round(), state.priority()));
-        following.tellOfStart(from);
+        follower.tellOfStart(from);
         starts.tellOfLoss(from, heartbeat.round());
       }
       case Message.TimeoutNow now -> {
-        if (from == state.leader && leading == null) {
+        if (from == state.leader && leader == null) {
           elections.campaign(true);
         }
       }
       case Message.ReadIndexReply reply -> {
-        if (leading == null) {
+        if (leader == null) {
           reads.onReply(reply);
         }
       }
@@ -307,13 +307,13 @@ public final class RaftCore {
 
   /** Handles the messages that only a leader needs. */
   private void forLeader(long from, Message message) {
-    if (leading == null) {
+    if (leader == null) {
       return;
     }
     switch (message) {
-      case Message.AppendAck ack -> leading.onAck(from, ack);
-      case Message.AppendReject reject -> leading.onReject(from, reject);
-      case Message.HeartbeatAck ack -> leading.onHeartbeatAck(from, ack);
+      case Message.AppendAck ack -> leader.onAck(from, ack);
+      case Message.AppendReject reject -> leader.onReject(from, reject);
+      case Message.HeartbeatAck ack -> leader.onHeartbeatAck(from, ack);
       case Message.ReadIndex ask -> reads.asked(from, ask.request());
       default -> throw new IllegalArgumentException("message: " + message);
     }
@@ -321,7 +321,7 @@ public final class RaftCore {
 
   /** Notes a message from the leader of this term. */
   private void hear(long from) {
-    Invariant.require(leading == null, "two leaders in one term", from, state.self);
+    Invariant.require(leader == null, "two leaders in one term", from, state.self);
     if (state.role != Role.FOLLOWER || state.leader != from) {
       Invariant.require(
           state.leader == 0 || state.leader == from, "two leaders in one term", from, state.leader);
@@ -375,7 +375,7 @@ public final class RaftCore {
   /** Compacts entries that would be retained, as far as a snapshot covers them. */
   public void compact(long index, long nowNanos, Effects out) {
     begin(nowNanos, out);
-    Compaction.upTo(state, leading, index);
+    Compaction.upTo(state, leader, index);
   }
 
   /** Says whether the disk takes commands. A node without room lets others lead. */
@@ -390,7 +390,7 @@ public final class RaftCore {
 
   /** The last entry that no active follower lacks; for others than the leader, the last one. */
   public long settledIndex() {
-    return leading == null ? state.log.lastIndex() : leading.wantedFrom();
+    return leader == null ? state.log.lastIndex() : leader.wantedFrom();
   }
 
   /** The membership as of an applied entry, to be stored in a snapshot of it. */
@@ -435,7 +435,7 @@ public final class RaftCore {
 
   /** Whether this node leads, as far as it knows. */
   public boolean isLeader() {
-    return leading != null;
+    return leader != null;
   }
 
   /**
@@ -455,8 +455,8 @@ public final class RaftCore {
    */
   public Status status(long handedIndex, long appliedIndex) {
     List<Status.Follower> followers = new ArrayList<>();
-    if (leading != null) {
-      for (Progress each : leading.followers.all()) {
+    if (leader != null) {
+      for (Progress each : leader.followers.all()) {
         followers.add(
             new Status.Follower(
                 each.node(),
@@ -465,9 +465,9 @@ public final class RaftCore {
                 each.next(),
                 each.inflightBytes(),
                 each.isPaused(),
-                leading.followers.isActive(each.node()),
+                leader.followers.isActive(each.node()),
                 starts.hasAppeared(each.node()),
-                leading.followers.lostVoters().contains(each.node())));
+                leader.followers.lostVoters().contains(each.node())));
       }
     }
     return new Status(

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupRunner {
   private static final RoleChange NOT_YET = new RoleChange(Role.FOLLOWER, 0, 0);
 
-  private final Lane loop;
+  private final EventLoop loop;
   private final Ticker ticker;
   private final long inboxBytesMax;
   private final long proposalBytesMax;
@@ -49,7 +49,7 @@ public final class GroupRunner {
   private final List<Consumer<RoleChange>> listeners = new ArrayList<>();
 
   /** Used by the loop only. */
-  private final Gathering gathering = new Gathering();
+  private final ProposalBatcher gathering = new ProposalBatcher();
 
   /** When the last message of each node came; used by the loop only. */
   private final Map<Long, long[]> heardNanos = new HashMap<>();
@@ -70,7 +70,7 @@ public final class GroupRunner {
    * @param machine the state machine's thread
    */
   public GroupRunner(
-      Lane loop, Ticker ticker, long inboxBytesMax, long proposalBytesMax, Executor machine) {
+      EventLoop loop, Ticker ticker, long inboxBytesMax, long proposalBytesMax, Executor machine) {
     this.ticker = requireNonNull(ticker, "ticker");
     this.loop = requireNonNull(loop, "loop");
     this.inboxBytesMax = inboxBytesMax;

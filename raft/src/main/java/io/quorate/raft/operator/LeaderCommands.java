@@ -169,7 +169,7 @@ final class LeaderCommands {
     return "node " + id(request) + " is a voter";
   }
 
-  private static String kind(Survey survey, String id) {
+  private static String kind(GroupDiagnosis survey, String id) {
     String kind = survey.best().members().get(id);
     if (kind == null) {
       throw new OperatorException(
@@ -182,7 +182,8 @@ final class LeaderCommands {
 
   private String promote(Request request, TimeLimit time) {
     String id = id(request);
-    Survey survey = nodes.survey(request.group(), time, now -> !now.failures().containsKey(id));
+    GroupDiagnosis survey =
+        nodes.survey(request.group(), time, now -> !now.failures().containsKey(id));
     if (kind(survey, id).equals(NodeReport.LEARNER)) {
       if (!survey.answers().containsKey(id)) {
         throw new OperatorException(
@@ -208,7 +209,7 @@ final class LeaderCommands {
 
   private String remove(Request request, TimeLimit time) {
     String id = id(request);
-    Survey survey =
+    GroupDiagnosis survey =
         nodes.survey(
             request.group(), time, now -> request.acceptsRisk() || now.spare(others(now, id)) >= 0);
     if (kind(survey, id).equals(NodeReport.VOTER)) {
@@ -229,17 +230,17 @@ final class LeaderCommands {
     return "node " + id + " is removed: stop it, or drop the group there";
   }
 
-  private static Set<String> others(Survey survey, String id) {
+  private static Set<String> others(GroupDiagnosis survey, String id) {
     Set<String> voters = survey.best().voters();
     voters.remove(id);
     return voters;
   }
 
-  private static List<String> successors(Survey survey) {
+  private static List<String> successors(GroupDiagnosis survey) {
     return others(survey, survey.self()).stream().filter(survey::works).toList();
   }
 
-  private static boolean hasSuccessor(Survey survey, Request request) {
+  private static boolean hasSuccessor(GroupDiagnosis survey, Request request) {
     List<String> able = successors(survey);
     return request.node() == 0 ? !able.isEmpty() : able.contains(id(request));
   }
@@ -247,7 +248,8 @@ final class LeaderCommands {
   private String transfer(Request request, TimeLimit time) {
     RaftNode node = nodes.node(request.group());
     if (request.node() != nodes.self()) {
-      Survey survey = nodes.survey(request.group(), time, now -> hasSuccessor(now, request));
+      GroupDiagnosis survey =
+          nodes.survey(request.group(), time, now -> hasSuccessor(now, request));
       List<String> able = successors(survey);
       if (!hasSuccessor(survey, request)) {
         throw new OperatorException(

@@ -88,10 +88,10 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
   }
 
   /** Asks all members at once, and then those that only they know of. */
-  Survey survey(int group) {
+  GroupDiagnosis survey(int group) {
     NodeReport own = own(group);
-    Survey survey =
-        new Survey(
+    GroupDiagnosis survey =
+        new GroupDiagnosis(
             own.id(), new ConcurrentHashMap<>(Map.of(own.id(), own)), new ConcurrentHashMap<>());
     Set<String> asked = new HashSet<>(Set.of(own.id()));
     while (true) {
@@ -115,11 +115,11 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
    * The same before a change. It is repeated while it does not allow the change and a node was
    * late: one that is busy for a moment, as after its start, is no reason to refuse.
    */
-  Survey survey(int group, TimeLimit time, Predicate<Survey> allows) {
+  GroupDiagnosis survey(int group, TimeLimit time, Predicate<GroupDiagnosis> allows) {
     TimeLimit patience = TimeLimit.of(LATE_MAX);
     while (true) {
       TimeLimit answers = TimeLimit.of(ANSWER_TIME);
-      Survey survey = survey(group);
+      GroupDiagnosis survey = survey(group);
       boolean isAnyLate =
           (answers.isOver() && !survey.failures().isEmpty()) || survey.isAnyReturning();
       boolean hasTime =

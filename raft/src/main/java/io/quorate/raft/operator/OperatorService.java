@@ -209,7 +209,7 @@ public final class OperatorService implements AutoCloseable {
       throw new OperatorException(
           Reason.REFUSED, "group: %s (expected: one of %s)".formatted(group, server.groups()));
     }
-    Predicate<Survey> isSafe = survey -> isOutside(survey.best(), self);
+    Predicate<GroupDiagnosis> isSafe = survey -> isOutside(survey.best(), self);
     if (!acceptsRisk
         && (server.node(group) == null || !isSafe.test(nodes.survey(group, time, isSafe)))) {
       throw new OperatorException(

@@ -58,7 +58,7 @@ public final class Replica {
   private final Consumer<RoleChange> roles;
   private final RaftCore core;
   private final ReplicaEffects effects;
-  private final Applying applying;
+  private final Applier applying;
   private final Pending pending = new Pending();
   private final ReadQueue reads;
   private final Admission admission;
@@ -115,7 +115,7 @@ public final class Replica {
     this.onStop = requireNonNull(onStop, "onStop");
     core = new RaftCore(config.core(), restored, random, ticker.nanos());
     effects = new ReplicaEffects(this, config.group(), core, store, vault, transport, lanes);
-    applying = new Applying(machine, lanes, config.applyBytesMax(), this::pump, this::stop);
+    applying = new Applier(machine, lanes, config.applyBytesMax(), this::pump, this::stop);
     snapshots = new Snapshots(this, core, applying, store, vault, config.snapshotBytes());
     admission = new Admission(config, core, store, vault);
     reads = new ReadQueue(config.core().readsMax());
@@ -475,17 +475,17 @@ public final class Replica {
   }
 
   private void hand(List<EntryBatch> batches) {
-    List<Applying.Work> works = new ArrayList<>(batches.size());
+    List<Applier.Work> works = new ArrayList<>(batches.size());
     long bytes = 0;
     for (EntryBatch batch : batches) {
       if (batch.firstIndex() != handedIndex + 1) {
-        works.forEach(work -> Applying.giveUp(work, "this node stopped"));
+        works.forEach(work -> Applier.giveUp(work, "this node stopped"));
         stop(
             new IllegalStateException(
                 "entry %d to apply (expected: %d)".formatted(batch.firstIndex(), handedIndex + 1)));
         return;
       }
-      works.add(new Applying.Work(batch, pending.take(batch)));
+      works.add(new Applier.Work(batch, pending.take(batch)));
       bytes += batch.sizeBytes();
       handedIndex = batch.lastIndex();
       operations.agreed(batch, ticker.nanos());

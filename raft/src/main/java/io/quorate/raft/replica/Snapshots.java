@@ -9,7 +9,7 @@ import io.quorate.raft.membership.Membership;
 final class Snapshots {
   private final Replica replica;
   private final RaftCore core;
-  private final Applying applying;
+  private final Applier applying;
   private final ReplicaStore store;
   private final SnapshotVault vault;
   private final long everyBytes;
@@ -25,7 +25,7 @@ final class Snapshots {
   Snapshots(
       Replica replica,
       RaftCore core,
-      Applying applying,
+      Applier applying,
       ReplicaStore store,
       SnapshotVault vault,
       long everyBytes) {

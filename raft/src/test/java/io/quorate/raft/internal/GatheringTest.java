@@ -6,11 +6,11 @@ import org.junit.jupiter.api.Test;
 
 /** When proposals wait for the batch before them. */
 class GatheringTest {
-  private static final long QUICK = Gathering.WAIT_MAX.toNanos() - 1;
-  private static final int MANY = Gathering.PROPOSALS_MIN;
+  private static final long QUICK = ProposalBatcher.WAIT_MAX.toNanos() - 1;
+  private static final int MANY = ProposalBatcher.PROPOSALS_MIN;
   private static final int BYTES = 400;
 
-  private final Gathering gathering = new Gathering();
+  private final ProposalBatcher gathering = new ProposalBatcher();
 
   @Test
   void proposals_wait_until_the_batch_under_way_has_ended() {
@@ -31,10 +31,10 @@ class GatheringTest {
 
   @Test
   void nothing_waits_for_a_few_proposals_or_for_very_many() {
-    assertThat(gathering.begun(Gathering.PROPOSALS_MIN - 1, BYTES, 0)).isZero();
+    assertThat(gathering.begun(ProposalBatcher.PROPOSALS_MIN - 1, BYTES, 0)).isZero();
     assertThat(gathering.holds(1, 0)).isFalse();
 
-    assertThat(gathering.begun(Gathering.PROPOSALS_MAX + 1, BYTES, 0)).isZero();
+    assertThat(gathering.begun(ProposalBatcher.PROPOSALS_MAX + 1, BYTES, 0)).isZero();
     assertThat(gathering.holds(1, 0)).isFalse();
   }
 

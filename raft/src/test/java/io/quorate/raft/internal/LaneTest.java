@@ -28,7 +28,7 @@ class LaneTest {
 
   private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private final Thread caller = Thread.currentThread();
-  private final Lane loop = Lane.plain("loop", failures::add);
+  private final EventLoop loop = EventLoop.plain("loop", failures::add);
 
   @AfterEach
   void close() {
@@ -104,8 +104,8 @@ class LaneTest {
     assertThat(late).isCompletedWithValue(caller);
   }
 
-  private Lane withStandIn(Duration tick, Executor standIn) {
-    return Lane.pulsing(
+  private EventLoop withStandIn(Duration tick, Executor standIn) {
+    return EventLoop.pulsing(
         "pulsing", Ticker.system(), tick.toNanos(), () -> {}, () -> {}, failures::add, standIn);
   }
 
@@ -113,7 +113,7 @@ class LaneTest {
   void a_sleeping_loop_has_its_stand_in_woken() {
     ExecutorService standIn = Executors.newSingleThreadExecutor();
     try (standIn;
-        Lane pulsing = withStandIn(Duration.ofHours(1), standIn)) {
+        EventLoop pulsing = withStandIn(Duration.ofHours(1), standIn)) {
       Thread other = CompletableFuture.supplyAsync(Thread::currentThread, standIn).join();
       Thread ran;
       do {
@@ -125,7 +125,7 @@ class LaneTest {
   @Test
   void the_tasks_of_a_busy_stand_in_run_at_the_next_tick() {
     List<Runnable> never = new CopyOnWriteArrayList<>();
-    try (Lane pulsing = withStandIn(Duration.ofMillis(1), never::add)) {
+    try (EventLoop pulsing = withStandIn(Duration.ofMillis(1), never::add)) {
       while (never.isEmpty()) {
         CompletableFuture.runAsync(() -> {}, pulsing).join();
       }
@@ -138,7 +138,7 @@ class LaneTest {
   void a_loop_outlives_its_stand_in() {
     ExecutorService standIn = Executors.newSingleThreadExecutor();
     standIn.shutdown();
-    try (Lane pulsing = withStandIn(Duration.ofHours(1), standIn)) {
+    try (EventLoop pulsing = withStandIn(Duration.ofHours(1), standIn)) {
       for (int i = 0; i < TASKS; i++) {
         CompletableFuture.runAsync(() -> {}, pulsing).join();
       }
@@ -151,8 +151,8 @@ class LaneTest {
   void tasks_and_ticks_of_all_threads_run_one_at_a_time(boolean hasStandIn) throws Exception {
     ExecutorService standIn = Executors.newSingleThreadExecutor();
     int[] tasks = new int[3];
-    Lane pulsing =
-        Lane.pulsing(
+    EventLoop pulsing =
+        EventLoop.pulsing(
             "pulsing",
             Ticker.system(),
             Duration.ofNanos(1_000).toNanos(),
@@ -191,8 +191,8 @@ class LaneTest {
   @Test
   void ticks_go_on_beside_a_lent_thread() {
     CountDownLatch ticks = new CountDownLatch(100);
-    try (Lane pulsing =
-        Lane.pulsing(
+    try (EventLoop pulsing =
+        EventLoop.pulsing(
             "pulsing",
             Ticker.system(),
             1_000_000,

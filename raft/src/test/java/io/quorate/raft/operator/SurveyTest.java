@@ -17,11 +17,11 @@ final class SurveyTest {
         followers);
   }
 
-  private static Survey survey(String followerAtLeader, boolean answers) {
+  private static GroupDiagnosis survey(String followerAtLeader, boolean answers) {
     NodeReport leader = report("1", "leader", Map.of("2", followerAtLeader));
     return answers
-        ? new Survey("1", Map.of("1", leader, "2", FOLLOWER), Map.of())
-        : new Survey("1", Map.of("1", leader), Map.of("2", "connection refused"));
+        ? new GroupDiagnosis("1", Map.of("1", leader, "2", FOLLOWER), Map.of())
+        : new GroupDiagnosis("1", Map.of("1", leader), Map.of("2", "connection refused"));
   }
 
   @Test

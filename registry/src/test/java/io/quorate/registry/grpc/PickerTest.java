@@ -109,7 +109,7 @@ class PickerTest {
   }
 
   @Test
-  void b3_a_new_server_gets_its_share_little_by_little() {
+  void a_new_server_gets_its_share_little_by_little() {
     servers.set(
         0, new Picker.Choice(new Numbered(0), new Load(world.ticker()), 100, world.nanos()));
     run(Duration.ofSeconds(3));
@@ -120,7 +120,7 @@ class PickerTest {
   }
 
   @Test
-  void b4_a_server_that_fails_at_once_attracts_no_calls() {
+  void a_server_that_fails_at_once_attracts_no_calls() {
     run(Duration.ofSeconds(10));
     latency[0] = Duration.ofMillis(1);
     result[0] = Status.UNAVAILABLE;
@@ -135,7 +135,7 @@ class PickerTest {
   }
 
   @Test
-  void b5_a_server_that_hangs_is_left_before_it_answers() {
+  void a_server_that_hangs_is_left_before_it_answers() {
     run(Duration.ofSeconds(10));
     latency[0] = Duration.ofMinutes(1);
     run(Duration.ofSeconds(10));

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ServerDrainTest {
   @Test
-  void b2_a_client_that_does_not_leave_delays_the_end_by_15_seconds() {
+  void a_client_that_does_not_leave_delays_the_end_by_15_seconds() {
     SimWorld world = new SimWorld(1);
     ServerDrain drain = new ServerDrain(world.ticker(), Duration.ofSeconds(2));
     long since = world.nanos();

@@ -62,7 +62,7 @@ final class EtcdWorkload implements Workload {
   private final List<WatchSession> sessions = new ArrayList<>();
   private final List<Watched> watched = new ArrayList<>();
   private Consumer<String> broken = what -> {};
-  private final Happened happened = new Happened(what -> broken.accept(what));
+  private final EventHistory happened = new EventHistory(what -> broken.accept(what));
   private long nowNanos;
   private final HistoryRecorder recorder = new HistoryRecorder(OPERATIONS_MAX, () -> nowNanos);
 

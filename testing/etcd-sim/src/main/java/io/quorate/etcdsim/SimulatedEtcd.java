@@ -22,7 +22,7 @@ final class SimulatedEtcd implements StateMachine {
 
   private final EtcdMachine machine;
   private final SimMember member;
-  private final Happened happened;
+  private final EventHistory happened;
 
   /**
    * A node.
@@ -30,7 +30,7 @@ final class SimulatedEtcd implements StateMachine {
    * @param running the latest start of each node, by id; proposals are forwarded to the leader
    *     there
    */
-  SimulatedEtcd(SimMember member, Happened happened, Map<Long, SimulatedEtcd> running) {
+  SimulatedEtcd(SimMember member, EventHistory happened, Map<Long, SimulatedEtcd> running) {
     this.member = member;
     this.happened = happened;
     machine = new EtcdMachine(member::nowNanos, ELECTION_NANOS);

@@ -70,8 +70,8 @@ class WatchVectorsTest {
   }
 
   private static Optional<Guarantee> check(JsonNode history) {
-    Happened happened =
-        new Happened(
+    EventHistory happened =
+        new EventHistory(
             what -> {
               throw new AssertionError(what);
             });

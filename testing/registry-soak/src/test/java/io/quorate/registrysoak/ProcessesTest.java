@@ -42,7 +42,7 @@ class ProcessesTest {
   }
 
   @Test
-  void l2_an_owner_that_was_suspended_knows_at_once_that_it_has_lost_the_lock() throws Exception {
+  void an_owner_that_was_suspended_knows_at_once_that_it_has_lost_the_lock() throws Exception {
     try (Nodes etcd = start(1);
         Worker holder = holder(etcd);
         Registry other = connect(etcd)) {
@@ -57,7 +57,7 @@ class ProcessesTest {
   }
 
   @Test
-  void l4_the_lock_of_a_process_that_was_killed_passes_on() throws Exception {
+  void the_lock_of_a_process_that_was_killed_passes_on() throws Exception {
     try (Nodes etcd = start(1);
         Worker holder = holder(etcd);
         Registry other = connect(etcd)) {
@@ -68,7 +68,7 @@ class ProcessesTest {
   }
 
   @Test
-  void b3_a_new_process_gets_few_calls_while_it_is_cold() throws Exception {
+  void a_new_process_gets_few_calls_while_it_is_cold() throws Exception {
     Path log = directory.resolve("workers.log");
     try (Nodes etcd = start(1);
         Worker warm = Worker.start(Servers.class, log, etcd.endpoints().getFirst(), 4, false);
@@ -99,7 +99,7 @@ class ProcessesTest {
   }
 
   @Test
-  void r11_r26_a_view_outlives_members_and_a_time_without_a_leader() throws Exception {
+  void a_view_outlives_members_and_a_time_without_a_leader() throws Exception {
     RegistryConfig config =
         RegistryConfig.defaults().silence(Duration.ofSeconds(1)).timeout(Duration.ofSeconds(1));
     try (Nodes etcd = start(3)) {

@@ -29,7 +29,7 @@ final class BranchRows {
   private final Storing storeCancel;
   private final String storeRefusal;
 
-  private final AllAtOnce allAtOnce;
+  private final SingleRoundTrip allAtOnce;
 
   /** The last mark read was perhaps not the newest: transactions here see an old snapshot. */
   private volatile boolean isSnapshotOld;
@@ -59,7 +59,7 @@ final class BranchRows {
     storeCancel = new Storing(storeEnd(BranchRow.CANCELLED));
     storeRefusal =
         "update " + table + " set state = " + BranchRow.REFUSED + ", try_result = ?" + fresh;
-    allAtOnce = new AllAtOnce(table);
+    allAtOnce = new SingleRoundTrip(table);
   }
 
   private String storeEnd(int state) {
@@ -213,7 +213,9 @@ final class BranchRows {
     return dialect == BarrierDialect.POSTGRESQL && !(ref.phase() == Phase.TRY && isSnapshotOld);
   }
 
-  /** Inserts or updates the branch's row, does the work, and commits; see {@link AllAtOnce}. */
+  /**
+   * Inserts or updates the branch's row, does the work, and commits; see {@link SingleRoundTrip}.
+   */
   void commitAll(Connection connection, BranchRef ref, SqlChanges work) throws SQLException {
     allAtOnce.commit(connection, ref, work);
   }

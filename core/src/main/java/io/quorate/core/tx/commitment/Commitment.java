@@ -65,8 +65,17 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
       TxId tx, byte[] input, Epoch epoch, Instant now, Map<String, TxId> busyLocks) {
     Opening opening = Opening.decode(input);
     requireUsable(opening.branches(), Set.of());
-    Turn turn =
-        new Turn(participants, registration, tx, epoch, new Ledger(), -1, false, id.encode(), now);
+    TransitionBuilder turn =
+        new TransitionBuilder(
+            participants,
+            registration,
+            tx,
+            epoch,
+            new CommitmentStateBuilder(),
+            -1,
+            false,
+            id.encode(),
+            now);
     turn.begin(opening, input);
     turn.emit(new TxEvent.Began(tx, id));
     if (turn.ledger.course == Course.CONFIRM) {
@@ -119,8 +128,8 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
     }
   }
 
-  private Turn read(Recovery recovery) throws UnreadableHistoryException {
-    Ledger ledger = new Ledger();
+  private TransitionBuilder read(Recovery recovery) throws UnreadableHistoryException {
+    CommitmentStateBuilder ledger = new CommitmentStateBuilder();
     LogRecord last = recovery.history().getLast();
     try {
       for (LogRecord record : recovery.history()) {
@@ -134,7 +143,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
           "transaction %s: %s".formatted(last.tx(), odd.getMessage()));
     }
     boolean parked = last.kind() == LogRecord.Kind.PARK;
-    return new Turn(
+    return new TransitionBuilder(
         participants,
         registration,
         last.tx(),
@@ -154,7 +163,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
   @Override
   public Transition<CommitmentState> recover(Recovery recovery, Map<String, TxId> busyLocks)
       throws UnreadableHistoryException {
-    Turn turn = read(recovery);
+    TransitionBuilder turn = read(recovery);
     if (!turn.ledger.isEnded()) {
       turn.emit(new TxEvent.Recovered(turn.tx, id, recovery.history().size()));
       if (turn.ledger.course == Course.OPEN) {
@@ -174,7 +183,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
     if (state.isEnded()) {
       return afterEnd(state, input);
     }
-    Turn turn = new Turn(participants, registration, state, input.now());
+    TransitionBuilder turn = new TransitionBuilder(participants, registration, state, input.now());
     switch (input) {
       case Input.Reply(Call call, Verdict verdict, Instant now) -> {
         int at = turn.ledger.indexOf(call.ref().branch());
@@ -209,8 +218,8 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
     };
   }
 
-  private void take(Turn turn, Ask ask) {
-    Ledger ledger = turn.ledger;
+  private void take(TransitionBuilder turn, Ask ask) {
+    CommitmentStateBuilder ledger = turn.ledger;
     if (ledger.course != Course.OPEN || ledger.closed) {
       throw new RequestRefusedException(
           "transaction %s: %s"
@@ -240,7 +249,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
     }
   }
 
-  private static void resolve(Turn turn, Resolution resolution) {
+  private static void resolve(TransitionBuilder turn, Resolution resolution) {
     int at = turn.ledger.indexOf(resolution.branch());
     BranchState branch = at < 0 ? null : turn.ledger.branches.get(at);
     String refusal = null;
@@ -269,12 +278,12 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
 
   @Override
   public Standing standing(CommitmentState state) {
-    return Standings.of(state.tx(), new Ledger(state));
+    return Standings.of(state.tx(), new CommitmentStateBuilder(state));
   }
 
   @Override
   public Standing standing(Recovery recovery) throws UnreadableHistoryException {
-    Turn turn = read(recovery);
+    TransitionBuilder turn = read(recovery);
     return Standings.of(turn.tx, turn.ledger);
   }
 

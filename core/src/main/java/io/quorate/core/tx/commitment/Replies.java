@@ -30,9 +30,9 @@ final class Replies {
   /** After so many attempts, what may be a call in progress is more likely a refusal. */
   private static final int IN_PROGRESS_MAX = 20;
 
-  private final Turn turn;
+  private final TransitionBuilder turn;
 
-  Replies(Turn turn) {
+  Replies(TransitionBuilder turn) {
     this.turn = turn;
   }
 

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 final class Standings {
   private Standings() {}
 
-  static Standing of(TxId tx, Ledger ledger) {
+  static Standing of(TxId tx, CommitmentStateBuilder ledger) {
     List<Standing.Branch> branches = new ArrayList<>();
     for (BranchState branch : ledger.branches) {
       branches.add(
@@ -44,7 +44,7 @@ final class Standings {
     };
   }
 
-  private static Outcome.Direction direction(Ledger ledger) {
+  private static Outcome.Direction direction(CommitmentStateBuilder ledger) {
     return switch (ledger.course) {
       case OPEN, AGREED -> Outcome.Direction.UNDECIDED;
       case CONFIRM, DONE -> Outcome.Direction.FORWARD;
@@ -53,7 +53,7 @@ final class Standings {
   }
 
   /** What a caller may be told now. */
-  static Outcome<byte[]> outcome(TxId tx, Ledger ledger) {
+  static Outcome<byte[]> outcome(TxId tx, CommitmentStateBuilder ledger) {
     return switch (ledger.course) {
       case DONE -> done(tx, ledger);
       case UNDONE -> new Outcome.Undone<>(tx, ledger.why);
@@ -62,11 +62,11 @@ final class Standings {
   }
 
   /** What callers are told once it can only be confirmed, and when it is. */
-  static Outcome<byte[]> done(TxId tx, Ledger ledger) {
+  static Outcome<byte[]> done(TxId tx, CommitmentStateBuilder ledger) {
     return new Outcome.Done<>(tx, ledger.planned ? answers(ledger) : ledger.value);
   }
 
-  private static byte[] answers(Ledger ledger) {
+  private static byte[] answers(CommitmentStateBuilder ledger) {
     Map<String, byte[]> answers = new TreeMap<>();
     for (BranchState branch : ledger.branches) {
       byte[] result = branch.result();
@@ -77,7 +77,7 @@ final class Standings {
     return new Answers(answers).encode();
   }
 
-  private static Outcome<byte[]> unfinished(TxId tx, Ledger ledger) {
+  private static Outcome<byte[]> unfinished(TxId tx, CommitmentStateBuilder ledger) {
     BranchState parked = null;
     boolean conflict = false;
     List<String> facts = new ArrayList<>();

@@ -30,10 +30,10 @@ import java.util.concurrent.CompletableFuture;
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
   private final EtcdMachine machine;
   private final Group group;
-  private final Turns turns;
+  private final LockQueue turns;
   private final Calls calls;
 
-  ElectionService(EtcdMachine machine, Group group, Turns turns, Calls calls) {
+  ElectionService(EtcdMachine machine, Group group, LockQueue turns, Calls calls) {
     this.machine = machine;
     this.group = group;
     this.turns = turns;
@@ -56,7 +56,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
   }
 
   private CompletableFuture<CampaignResponse> lead(
-      CampaignRequest request, Turns.Place place, CompletableFuture<Void> gone) {
+      CampaignRequest request, LockQueue.Place place, CompletableFuture<Void> gone) {
     LeaderKey leader =
         LeaderKey.newBuilder()
             .setName(request.getName())
@@ -87,8 +87,8 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     return turns
         .commit(
             TxnRequest.newBuilder()
-                .addCompare(Turns.isCreated(leader.getKey(), leader.getRev()))
-                .addSuccess(Turns.put(leader.getKey(), leader.getLease(), value))
+                .addCompare(LockQueue.isCreated(leader.getKey(), leader.getRev()))
+                .addSuccess(LockQueue.put(leader.getKey(), leader.getLease(), value))
                 .build())
         .thenApply(
             done -> {
@@ -102,7 +102,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
   private CompletableFuture<TxnResponse> resign(LeaderKey leader) {
     return turns.commit(
         TxnRequest.newBuilder()
-            .addCompare(Turns.isCreated(leader.getKey(), leader.getRev()))
+            .addCompare(LockQueue.isCreated(leader.getKey(), leader.getRev()))
             .addSuccess(
                 RequestOp.newBuilder()
                     .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(leader.getKey())))
@@ -152,7 +152,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         () ->
             group.read(
                 () -> {
-                  Version leader = Turns.first(machine.keys().latest(), request.getName());
+                  Version leader = LockQueue.first(machine.keys().latest(), request.getName());
                   if (leader == null) {
                     throw error("election: no leader");
                   }
@@ -163,7 +163,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
   private LeaderResponse response(Version leader) {
     return LeaderResponse.newBuilder()
         .setHeader(calls.header(machine.keys().latest().revision()))
-        .setKv(Turns.keyValue(leader))
+        .setKv(LockQueue.keyValue(leader))
         .build();
   }
 
@@ -195,8 +195,8 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                     machine.watches(),
                     this::report,
                     WatchCreateRequest.newBuilder()
-                        .setKey(Turns.from(name))
-                        .setRangeEnd(Turns.to(name))
+                        .setKey(LockQueue.from(name))
+                        .setRangeEnd(LockQueue.to(name))
                         .build());
             var unused = gone.thenRun(() -> group.execute(stream::close));
             report();
@@ -204,7 +204,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     }
 
     private void report() {
-      Version leader = Turns.first(machine.keys().latest(), name);
+      Version leader = LockQueue.first(machine.keys().latest(), name);
       if (leader != null
           && leader.modified() != reported
           && caller.isReady()

@@ -75,7 +75,7 @@ public final class EtcdServer implements AutoCloseable {
     members = new MemberTable(machine, identity.members, identity.id, identity.cluster);
     Calls calls = new Calls(members::cluster, identity.id, () -> group.role().term());
     SpaceGuard quota = new SpaceGuard(machine, group, identity.id, identity.quotaBytes);
-    Turns turns = new Turns(machine, group);
+    LockQueue turns = new LockQueue(machine, group);
     cluster = new ClusterService(members, group, calls, threads);
     watches = new WatchService(machine, group, calls);
     server =

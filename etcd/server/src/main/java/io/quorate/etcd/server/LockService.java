@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** Locks. A lock is free when its key is deleted, or its lease ends. */
 final class LockService extends LockGrpc.LockImplBase {
-  private final Turns turns;
+  private final LockQueue turns;
   private final Calls calls;
 
-  LockService(Turns turns, Calls calls) {
+  LockService(LockQueue turns, Calls calls) {
     this.turns = turns;
     this.calls = calls;
   }
@@ -33,7 +33,7 @@ final class LockService extends LockGrpc.LockImplBase {
   }
 
   private CompletableFuture<LockResponse> own(
-      ByteString name, Turns.Place place, CompletableFuture<Void> gone) {
+      ByteString name, LockQueue.Place place, CompletableFuture<Void> gone) {
     return turns
         .await(name, place, gone)
         .whenComplete(

@@ -53,7 +53,7 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
   private boolean isOver;
 
   /** Whether the call is just being told something: it must not answer meanwhile. */
-  private boolean isTelling;
+  private boolean inCallback;
 
   private Relay(
       Exchange exchange,
@@ -127,8 +127,8 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
     if (isOver) {
       return;
     }
-    boolean wasTelling = isTelling;
-    isTelling = true;
+    boolean wasTelling = inCallback;
+    inCallback = true;
     try {
       step.run();
     } catch (StatusRuntimeException e) {
@@ -138,14 +138,14 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
       LOG.error("gateway.call.broken method={}", target.method().getFullMethodName(), e);
       fail(Status.INTERNAL.withDescription("the gateway has failed"), new Metadata());
     } finally {
-      isTelling = wasTelling;
+      inCallback = wasTelling;
     }
   }
 
   /** What the service says comes on the right thread already if its connection is there. */
   @Override
   public void execute(Runnable event) {
-    if (exchange.eventLoop().inEventLoop() && !isTelling) {
+    if (exchange.eventLoop().inEventLoop() && !inCallback) {
       event.run();
     } else {
       exchange.eventLoop().execute(event);

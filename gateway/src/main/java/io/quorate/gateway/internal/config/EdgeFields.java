@@ -7,8 +7,8 @@ import io.quorate.gateway.internal.edge.Cors;
 import io.quorate.gateway.internal.edge.Edge;
 import io.quorate.gateway.internal.edge.Proxies;
 import io.quorate.gateway.internal.http.HttpLimits;
-import io.quorate.gateway.internal.http.Identity;
 import io.quorate.gateway.internal.http.TlsFiles;
+import io.quorate.gateway.internal.http.TlsIdentity;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -75,8 +75,8 @@ final class EdgeFields {
     Optional<YamlValue> clients = Optional.ofNullable(fields.get("clients"));
     // Read here too, so that a file that cannot be used is named with its line.
     Stream.concat(Stream.of(certificates), clients.stream())
-        .forEach(each -> each.parse(text -> Identity.certificates(each.path())));
-    var unused = key.parse(text -> Identity.read(certificates.path(), key.path()));
+        .forEach(each -> each.parse(text -> TlsIdentity.certificates(each.path())));
+    var unused = key.parse(text -> TlsIdentity.read(certificates.path(), key.path()));
     return new TlsFiles(certificates.path(), key.path(), clients.map(YamlValue::path));
   }
 

@@ -15,7 +15,7 @@ import io.quorate.gateway.internal.call.RouteTable;
 import io.quorate.gateway.internal.call.SplitChannel;
 import io.quorate.gateway.internal.config.Upstreams.Way;
 import io.quorate.gateway.internal.edge.Edge;
-import io.quorate.gateway.internal.guard.Guard;
+import io.quorate.gateway.internal.guard.AccessControl;
 import io.quorate.gateway.internal.guard.Guards;
 import io.quorate.gateway.internal.json.JsonSettings;
 import java.time.Duration;
@@ -127,7 +127,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     var known = new IdentityHashMap<ServiceRoute, ServiceDescriptor>();
     for (ServiceRoute route : file.services()) {
       Channel channel = open(route, route.target(), file, ways);
-      Guard guard = checked(route, () -> guards.of(route.guard()));
+      AccessControl guard = checked(route, () -> guards.of(route.guard()));
       backends.put(route, new Backend(filtered(route, channel, file, ways), guard));
       if (route.isTranscoded()) {
         Backend direct = new Backend(channel, guard);

@@ -3,7 +3,7 @@ package io.quorate.gateway.internal.config;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.quorate.gateway.internal.http.Identity;
+import io.quorate.gateway.internal.http.TlsIdentity;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -22,7 +22,7 @@ record UpstreamTls(
     Optional<Path> trust, Optional<String> name, Optional<Path> certificates, Optional<Path> key) {
   /** What the files hold at one moment: when that changes, calls get new connections. */
   record Loaded(
-      Optional<List<X509Certificate>> trusted, Optional<String> name, Optional<Identity> own) {
+      Optional<List<X509Certificate>> trusted, Optional<String> name, Optional<TlsIdentity> own) {
     NettyChannelBuilder channel(String target) {
       SslContextBuilder context = GrpcSslContexts.forClient();
       trusted.ifPresent(context::trustManager);
@@ -57,8 +57,8 @@ record UpstreamTls(
    */
   Loaded load() {
     return new Loaded(
-        trust.map(Identity::certificates),
+        trust.map(TlsIdentity::certificates),
         name,
-        certificates.map(file -> Identity.read(file, key.orElseThrow())));
+        certificates.map(file -> TlsIdentity.read(file, key.orElseThrow())));
   }
 }

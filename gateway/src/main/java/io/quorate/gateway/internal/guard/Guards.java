@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
  * has counted. One thread at a time.
  */
 public final class Guards {
-  private final Map<GuardRules, Guard> guards = new HashMap<>();
+  private final Map<GuardRules, AccessControl> guards = new HashMap<>();
 
   /** Shared by services, with the keys that have been read. */
   private final Map<TokenIssuer, TokenVerifier> verifiers = new HashMap<>();
@@ -20,14 +20,14 @@ public final class Guards {
    *
    * @throws IllegalArgumentException if the keys of an issuer are in a file that cannot be used
    */
-  public Guard of(GuardRules rules) {
+  public AccessControl of(GuardRules rules) {
     TokenVerifier tokens =
         rules
             .callers()
             .tokens()
             .map(issuer -> verifiers.computeIfAbsent(issuer, TokenVerifier::new))
             .orElse(null);
-    return guards.computeIfAbsent(rules, missing -> new Guard(missing, tokens));
+    return guards.computeIfAbsent(rules, missing -> new AccessControl(missing, tokens));
   }
 
   /** Forgets all others. */

@@ -126,10 +126,10 @@ final class TokenVerifier {
       areKeysAway.set(false);
       return subject;
     } catch (ParseException | BadJOSEException e) {
-      throw Guard.unknown("token: " + e.getMessage());
+      throw AccessControl.unknown("token: " + e.getMessage());
     } catch (RateLimitReachedException e) {
       // The issuer has just been asked, and did not know the key.
-      throw Guard.unknown("token: its key is not known");
+      throw AccessControl.unknown("token: its key is not known");
     } catch (JOSEException e) {
       if (!areKeysAway.getAndSet(true)) {
         LOG.error("gateway.keys.failed issuer={}", issuer.name(), e);

@@ -59,9 +59,9 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
   /** Parts that were decoded before anybody wanted them: the decoder does not stop by itself. */
   private final Queue<Object> waiting = new ArrayDeque<>();
 
-  private final Stall head = new Stall();
-  private final Stall body = new Stall();
-  private final Stall unread = new Stall();
+  private final IdleTracker head = new IdleTracker();
+  private final IdleTracker body = new IdleTracker();
+  private final IdleTracker unread = new IdleTracker();
   private boolean isDraining;
   private boolean isWanted;
   private boolean isDelivering;
@@ -75,7 +75,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
   public void handlerAdded(ChannelHandlerContext context) {
     this.context = context;
     flush = new TurnFlush(context.executor(), context::flush);
-    Stall.watch(context.channel(), idle, this::tick);
+    IdleTracker.watch(context.channel(), idle, this::tick);
     want();
   }
 

@@ -88,7 +88,7 @@ final class Http2Handler extends Http2ConnectionHandler {
   private final Exchange.Handler handler;
   private final Http2Connection.PropertyKey key;
 
-  private final Stall empty = new Stall();
+  private final IdleTracker empty = new IdleTracker();
   private boolean isClosing;
 
   private @Nullable ChannelHandlerContext context;
@@ -137,7 +137,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     this.context = context;
     flush = new TurnFlush(context.executor(), () -> flush(context));
     super.handlerAdded(context);
-    Stall.watch(context.channel(), idle, this::tick);
+    IdleTracker.watch(context.channel(), idle, this::tick);
   }
 
   private void tick() {
@@ -284,8 +284,8 @@ final class Http2Handler extends Http2ConnectionHandler {
     private boolean isResponseComplete;
 
     private final long begunNanos = ticker.nanos();
-    private final Stall body = new Stall();
-    private final Stall unread = new Stall();
+    private final IdleTracker body = new IdleTracker();
+    private final IdleTracker unread = new IdleTracker();
 
     /** The client's window at the last tick: it changes when bytes leave. */
     private int window;

@@ -76,7 +76,7 @@ final class ServerTls {
 
   private SslContext read() throws IOException {
     try {
-      Identity own = Identity.read(files.certificates(), files.key());
+      TlsIdentity own = TlsIdentity.read(files.certificates(), files.key());
       SslContextBuilder builder =
           SslContextBuilder.forServer(own.key(), own.chain())
               .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
@@ -92,7 +92,7 @@ final class ServerTls {
           .ifPresent(
               issuers ->
                   builder
-                      .trustManager(Identity.certificates(issuers))
+                      .trustManager(TlsIdentity.certificates(issuers))
                       .clientAuth(ClientAuth.REQUIRE));
       return builder.build();
     } catch (IllegalArgumentException | SSLException e) {

@@ -44,7 +44,7 @@ class LiveRoutesTest {
     }
   }
 
-  /** T5, T6: without a change of the file. */
+  /** Without a change of the file. */
   @Test
   void descriptor_in_a_registry_is_followed_unless_it_is_wrong(@TempDir Path directory)
       throws Exception {

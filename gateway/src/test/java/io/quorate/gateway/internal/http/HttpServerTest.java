@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** T9: a client that sends or reads too little, or too much, ends alone. */
+/** A client that sends or reads too little, or too much, ends alone. */
 @Timeout(30)
 class HttpServerTest {
 
@@ -100,7 +100,7 @@ class HttpServerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "PRI * HT", "GET / HTTP/1.1\r\nhost: a\r\n", PREFACE})
-  void t9_connection_without_a_request_is_ended(String beginning) throws IOException {
+  void connection_without_a_request_is_ended(String beginning) throws IOException {
     try (Socket client = connect()) {
       client.getOutputStream().write(beginning.getBytes(US_ASCII));
       rest(client);
@@ -109,7 +109,7 @@ class HttpServerTest {
   }
 
   @Test
-  void t9_client_of_http_1_that_reads_nothing_is_given_up() throws Exception {
+  void client_of_http_1_that_reads_nothing_is_given_up() throws Exception {
     try (Socket client = connect()) {
       client.getOutputStream().write("GET / HTTP/1.1\r\nhost: a\r\n\r\n".getBytes(US_ASCII));
       given.await();
@@ -117,7 +117,7 @@ class HttpServerTest {
   }
 
   @Test
-  void t9_client_of_http_2_that_reads_nothing_is_given_up() throws Exception {
+  void client_of_http_2_that_reads_nothing_is_given_up() throws Exception {
     byte[] noWindow = {0, 4, 0, 0, 0, 0};
     try (Socket client = connect()) {
       client.getOutputStream().write(PREFACE.getBytes(US_ASCII));
@@ -128,7 +128,7 @@ class HttpServerTest {
   }
 
   @Test
-  void t9_client_that_takes_requests_back_at_once_is_cut_off() throws IOException {
+  void client_that_takes_requests_back_at_once_is_cut_off() throws IOException {
     int most = 10_000;
     try (Socket client = connect()) {
       client.getOutputStream().write(PREFACE.getBytes(US_ASCII));

@@ -152,10 +152,10 @@ public final class GroupTelemetry {
   }
 
   private static void end(Span span, @Nullable Throwable why) {
-    Endings.Ending ending = Endings.of(why);
+    OutcomeCounters.Ending ending = OutcomeCounters.of(why);
     span.setAllAttributes(ending.with(Attributes.empty()));
     if (why != null) {
-      span.setStatus(StatusCode.ERROR, Endings.cause(why).toString());
+      span.setStatus(StatusCode.ERROR, OutcomeCounters.cause(why).toString());
     }
     span.end();
   }

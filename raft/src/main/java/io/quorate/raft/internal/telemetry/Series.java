@@ -9,7 +9,8 @@ import io.opentelemetry.api.common.Attributes;
  * @param own whether it belongs to a single group; if not, it is shared by all groups beyond the
  *     limit of series
  */
-record Series(Attributes attributes, boolean own, Endings proposals, Endings reads) {
+record Series(
+    Attributes attributes, boolean own, OutcomeCounters proposals, OutcomeCounters reads) {
 
   /** Time has passed. */
   void tick() {

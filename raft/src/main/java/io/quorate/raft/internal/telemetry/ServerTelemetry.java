@@ -62,8 +62,8 @@ public final class ServerTelemetry implements AutoCloseable {
     return new Series(
         attributes,
         own,
-        new Endings(ticker, metrics.proposalDuration, attributes),
-        new Endings(ticker, metrics.readDuration, attributes));
+        new OutcomeCounters(ticker, metrics.proposalDuration, attributes),
+        new OutcomeCounters(ticker, metrics.readDuration, attributes));
   }
 
   /** The log's disk, measured. */

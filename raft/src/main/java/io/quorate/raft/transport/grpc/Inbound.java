@@ -67,6 +67,7 @@ final class Inbound {
 
   private ServerCall.Listener<ByteBuffer> snapshot(
       ServerCall<ByteBuffer, InputStream> call, Metadata headers, long from) {
-    return new SnapshotDownload(call, from, receiver, downloads, new Serial(net.disk())).begin();
+    return new SnapshotDownload(call, from, receiver, downloads, new SerialExecutor(net.disk()))
+        .begin();
   }
 }

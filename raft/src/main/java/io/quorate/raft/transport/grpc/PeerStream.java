@@ -78,7 +78,7 @@ final class PeerStream {
   private final FrameWriter frame = new FrameWriter();
 
   /** Null if the connection is not probed. */
-  private final @Nullable Pulse pulse;
+  private final @Nullable KeepAlive pulse;
 
   /** The groups that have sent a message on the open stream. */
   private final BitSet used = new BitSet();
@@ -120,7 +120,7 @@ final class PeerStream {
     this.method = method;
     this.bytesMax = bytesMax;
     this.notBeforeNanos = config.ticker().nanos();
-    this.pulse = dead == null ? null : new Pulse(config, this::later, dead);
+    this.pulse = dead == null ? null : new KeepAlive(config, this::later, dead);
   }
 
   /** Queues a message, or drops it if there is no room. Any thread. */

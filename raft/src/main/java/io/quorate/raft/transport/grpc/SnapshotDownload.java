@@ -26,7 +26,7 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
   private final long from;
   private final Receiver receiver;
   private final Downloads downloads;
-  private final Serial serial;
+  private final SerialExecutor serial;
 
   /** Done once the sink is released. */
   private final CompletableFuture<Void> over = new CompletableFuture<>();
@@ -41,7 +41,7 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
       long from,
       Receiver receiver,
       Downloads downloads,
-      Serial serial) {
+      SerialExecutor serial) {
     this.call = call;
     this.from = from;
     this.receiver = receiver;

@@ -31,7 +31,7 @@ final class SnapshotUpload {
   private final SnapshotWire.Begin begin;
   private final SnapshotBytes snapshot;
   private final TokenBucket rate;
-  private final Serial serial;
+  private final SerialExecutor serial;
   private final CompletableFuture<Boolean> outcome = new CompletableFuture<>();
 
   private @Nullable ManagedChannel channel;
@@ -53,7 +53,7 @@ final class SnapshotUpload {
     this.begin = begin;
     this.snapshot = snapshot;
     this.rate = rate;
-    this.serial = new Serial(context.net().disk());
+    this.serial = new SerialExecutor(context.net().disk());
   }
 
   CompletableFuture<Boolean> start() {

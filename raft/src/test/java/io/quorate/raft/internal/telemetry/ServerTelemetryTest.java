@@ -8,8 +8,8 @@ import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.DiskFile;
 import io.quorate.raft.RaftException;
 import io.quorate.raft.core.Refusal;
+import io.quorate.raft.internal.EventLoop;
 import io.quorate.raft.internal.GroupRunner;
-import io.quorate.raft.internal.Lane;
 import io.quorate.raft.telemetry.Exported;
 import io.quorate.raft.telemetry.RaftAttributes;
 import io.quorate.raft.telemetry.RaftTelemetry;
@@ -30,7 +30,7 @@ class ServerTelemetryTest {
 
   private final Exported exported = new Exported();
   private final AtomicLong nanos = new AtomicLong(-5);
-  private final Lane lane = Lane.plain("test", why -> {});
+  private final EventLoop lane = EventLoop.plain("test", why -> {});
 
   @AfterEach
   void close() {
@@ -99,17 +99,17 @@ class ServerTelemetryTest {
 
   @Test
   void each_way_to_fail_has_its_name() {
-    assertThat(Endings.of(null)).isEqualTo(new Endings.Ending("done", null));
-    assertThat(Endings.of(new RaftException.Refused(Refusal.NO_ROOM, 1)))
-        .isEqualTo(new Endings.Ending("refused", "no_room"));
-    assertThat(Endings.of(new RaftException.Superseded(1)))
-        .isEqualTo(new Endings.Ending("superseded", "superseded"));
-    assertThat(Endings.of(new RaftException.Unknown("x", null)))
-        .isEqualTo(new Endings.Ending("unknown", "unknown"));
-    assertThat(Endings.of(new RaftException.Stopped("x", null)))
-        .isEqualTo(new Endings.Ending("stopped", "stopped"));
-    assertThat(Endings.of(new IllegalStateException("of a lookup")))
-        .isEqualTo(new Endings.Ending("failed", "java.lang.IllegalStateException"));
+    assertThat(OutcomeCounters.of(null)).isEqualTo(new OutcomeCounters.Ending("done", null));
+    assertThat(OutcomeCounters.of(new RaftException.Refused(Refusal.NO_ROOM, 1)))
+        .isEqualTo(new OutcomeCounters.Ending("refused", "no_room"));
+    assertThat(OutcomeCounters.of(new RaftException.Superseded(1)))
+        .isEqualTo(new OutcomeCounters.Ending("superseded", "superseded"));
+    assertThat(OutcomeCounters.of(new RaftException.Unknown("x", null)))
+        .isEqualTo(new OutcomeCounters.Ending("unknown", "unknown"));
+    assertThat(OutcomeCounters.of(new RaftException.Stopped("x", null)))
+        .isEqualTo(new OutcomeCounters.Ending("stopped", "stopped"));
+    assertThat(OutcomeCounters.of(new IllegalStateException("of a lookup")))
+        .isEqualTo(new OutcomeCounters.Ending("failed", "java.lang.IllegalStateException"));
   }
 
   @Test

@@ -112,7 +112,7 @@ public final class WalDisk implements NodeDisk {
     idle(mine);
     StoredReplica opened = replica;
     return new Opened(
-        restored, new Hurried(opened, () -> flushed(mine), () -> suspect = false), opened);
+        restored, new PumpedStore(opened, () -> flushed(mine), () -> suspect = false), opened);
   }
 
   private Fault plan(Operation operation) {

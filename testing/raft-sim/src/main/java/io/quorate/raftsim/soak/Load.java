@@ -22,7 +22,7 @@ final class Load {
   private static final int OPERATIONS_MAX = 4_000_000;
 
   private final SoakConfig config;
-  private final Doors doors;
+  private final ClientEndpoints doors;
   private final Ticker ticker;
   private final Accounts accounts;
   private final Findings findings;
@@ -38,7 +38,12 @@ final class Load {
   private final int operationsMax;
 
   /** Creates a load without clients. */
-  Load(SoakConfig config, Doors doors, Ticker ticker, Accounts accounts, Findings findings) {
+  Load(
+      SoakConfig config,
+      ClientEndpoints doors,
+      Ticker ticker,
+      Accounts accounts,
+      Findings findings) {
     this.config = config;
     this.doors = doors;
     this.ticker = ticker;

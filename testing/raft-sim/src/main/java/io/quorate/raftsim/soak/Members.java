@@ -13,10 +13,10 @@ final class Members {
   private static final Duration PATIENCE = Duration.ofSeconds(5);
   private static final String[] NO_ANSWER = {"unknown"};
 
-  private final Doors doors;
+  private final ClientEndpoints doors;
   private final Watch watch;
 
-  Members(Doors doors, Watch watch) {
+  Members(ClientEndpoints doors, Watch watch) {
     this.doors = doors;
     this.watch = watch;
   }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The processes of the nodes, and the links between them. Nodes are numbered from 1; the number of
  * a removed node is never reused. Queries are thread-safe; changes are made by one thread.
  */
-final class SoakGroup implements Doors, AutoCloseable {
+final class SoakGroup implements ClientEndpoints, AutoCloseable {
   private final Links links;
   private final Path directory;
   private final Findings findings;

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /** Selects the nodes for the next fault, so that no process is affected by two faults at once. */
 final class Targets {
-  private final Doors nodes;
+  private final ClientEndpoints nodes;
   private final Watch watch;
   private final Random random;
 
@@ -23,7 +23,7 @@ final class Targets {
   /** The nodes that are being removed, or were. */
   private final Set<Long> leaving = new TreeSet<>();
 
-  Targets(Doors nodes, Watch watch, Random random) {
+  Targets(ClientEndpoints nodes, Watch watch, Random random) {
     this.nodes = nodes;
     this.watch = watch;
     this.random = random;

@@ -28,7 +28,7 @@ final class Watch implements AutoCloseable {
   private record Seen(
       boolean leads, long term, long leader, long index, String digest, long askedNanos) {}
 
-  private final Doors doors;
+  private final ClientEndpoints doors;
   private final Ticker ticker;
   private final Findings findings;
   private final Map<Long, Seen> latest = new ConcurrentHashMap<>();
@@ -48,7 +48,7 @@ final class Watch implements AutoCloseable {
    */
   private final Map<Path, int[]> snapshots = new HashMap<>();
 
-  Watch(Doors doors, Ticker ticker, Findings findings) {
+  Watch(ClientEndpoints doors, Ticker ticker, Findings findings) {
     this.doors = doors;
     this.ticker = ticker;
     this.findings = findings;

@@ -116,7 +116,7 @@ final class InvariantsCanFailTest {
 
   @Test
   void an_index_that_falls_is_found() {
-    Invariant invariant = new NothingFalls();
+    Invariant invariant = new MonotonicIndexes();
     one.written.append(batch(1, 1));
     step(invariant, group, one, one.status(Role.FOLLOWER, 1, 1, 1));
     stillSound();
@@ -137,7 +137,7 @@ final class InvariantsCanFailTest {
 
   @Test
   void a_vote_that_is_not_on_disk_is_said_too_early() {
-    Invariant invariant = new DurableBeforeSaid();
+    Invariant invariant = new DurableBeforeSend();
     one.disk(5, 2);
     invariant.onSend(group, one, 2, new Message.VoteReply(5, true));
     stillSound();
@@ -147,7 +147,7 @@ final class InvariantsCanFailTest {
 
   @Test
   void an_entry_that_is_not_on_disk_is_acknowledged_too_early() {
-    Invariant invariant = new DurableBeforeSaid();
+    Invariant invariant = new DurableBeforeSend();
     one.disk(5, 2, batch(5, 1));
     invariant.onSend(group, one, 2, new Message.AppendAck(5, 1, 0, 1));
     stillSound();
@@ -157,7 +157,7 @@ final class InvariantsCanFailTest {
 
   @Test
   void an_acknowledged_entry_that_is_not_the_leaders_is_found() {
-    Invariant invariant = new DurableBeforeSaid();
+    Invariant invariant = new DurableBeforeSend();
     one.disk(5, 2, batch(4, 1));
     two.written.append(batch(5, 1));
     two.status = two.status(Role.LEADER, 5, 1, 0);
@@ -167,7 +167,7 @@ final class InvariantsCanFailTest {
 
   @Test
   void leading_before_the_own_vote_is_on_disk_is_found() {
-    Invariant invariant = new DurableBeforeSaid();
+    Invariant invariant = new DurableBeforeSend();
     one.disk(5, 1);
     step(invariant, group, one, one.status(Role.LEADER, 5, 0, 0));
     stillSound();

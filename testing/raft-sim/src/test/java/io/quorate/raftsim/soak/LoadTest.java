@@ -57,7 +57,7 @@ final class LoadTest {
     }
   }
 
-  private record OneDoor(Path path) implements Doors {
+  private record OneDoor(Path path) implements ClientEndpoints {
     @Override
     public Collection<Long> numbers() {
       return List.of(1L);

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class TargetsTest {
-  private static final Doors NODES =
-      new Doors() {
+  private static final ClientEndpoints NODES =
+      new ClientEndpoints() {
         @Override
         public Collection<Long> numbers() {
           return List.of(1L, 2L, 3L, 4L);

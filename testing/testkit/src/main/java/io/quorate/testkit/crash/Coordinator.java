@@ -45,7 +45,7 @@ final class Coordinator<S> {
 
   private final Run<S> run;
   private final TransactionProtocol<S> protocol;
-  private final LogLife life;
+  private final LogHandle life;
   private final TransactionLog log;
   private final String name;
   private final Epoch epoch;
@@ -59,7 +59,7 @@ final class Coordinator<S> {
     Transition<S> make(Map<String, TxId> busyLocks) throws UnreadableHistoryException;
   }
 
-  Coordinator(Run<S> run, LogLife life) {
+  Coordinator(Run<S> run, LogHandle life) {
     this.run = run;
     this.protocol = run.protocol();
     this.life = life;
@@ -75,7 +75,7 @@ final class Coordinator<S> {
     run.note(name, "acquired", epoch.number(), () -> "epoch " + epoch.number());
   }
 
-  LogLife life() {
+  LogHandle life() {
     return life;
   }
 

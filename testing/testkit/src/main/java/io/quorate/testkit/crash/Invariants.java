@@ -97,7 +97,7 @@ public final class Invariants {
         new InOrderOrNotAtAll(),
         new Atomic(),
         new NothingLeft(),
-        new ToldIsTrue(),
+        new OutcomeMatchesLog(),
         new Progress());
   }
 }

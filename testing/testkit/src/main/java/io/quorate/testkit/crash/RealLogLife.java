@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * A log on real storage. Which LAZY records it loses in a crash may differ each time; so that the
  * same choices lead to the same run, all records are written as {@code FORCED} here.
  */
-final class RealLogLife implements LogLife {
+final class RealLogLife implements LogHandle {
   private static final AtomicLong RUNS = new AtomicLong();
 
   private final LogHome home;
@@ -75,13 +75,13 @@ final class RealLogLife implements LogLife {
   }
 
   @Override
-  public LogLife crash(int kept) {
+  public LogHandle crash(int kept) {
     kill(log);
     return new RealLogLife(home, prefix, open);
   }
 
   @Override
-  public LogLife pause() {
+  public LogHandle pause() {
     return new RealLogLife(home, prefix, open);
   }
 

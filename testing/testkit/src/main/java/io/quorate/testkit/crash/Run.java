@@ -63,7 +63,7 @@ final class Run<S> {
     this.world = new SimWorld(0, trace);
     this.monitor = new Monitor(settings);
     this.network = new Network<>(this, settings.participants().get());
-    LogLife first = settings.logs().apply(world.clock());
+    LogHandle first = settings.logs().apply(world.clock());
     this.prefix = first.prefix();
     this.coordinator = new Coordinator<>(this, first);
   }
@@ -216,7 +216,7 @@ final class Run<S> {
    */
   void pause(Coordinator<S> by, TxId tx, List<LogRecord> records) {
     note(by.name(), "PAUSE", 0, () -> "before " + Coordinator.describe(records));
-    LogLife next = by.life().pause();
+    LogHandle next = by.life().pause();
     by.die();
     world.advance(OUTAGE);
     coordinator = new Coordinator<>(this, next);
@@ -235,7 +235,7 @@ final class Run<S> {
         : "; %d of %d volatile appends survive".formatted(kept, volatileAppends);
   }
 
-  private void replace(Coordinator<S> by, LogLife next) {
+  private void replace(Coordinator<S> by, LogHandle next) {
     Instant lastTimer = by.lastTimer();
     by.die();
     monitor.crashed();

@@ -30,7 +30,7 @@ record Settings(
     Work work,
     Supplier<? extends ParticipantRule> participants,
     boolean inquiring,
-    Function<InstantSource, LogLife> logs) {
+    Function<InstantSource, LogHandle> logs) {
 
   /** The pause after which a participant that is still at work wants to be asked again. */
   static final Duration POLL = Duration.ofMillis(20);
@@ -89,7 +89,7 @@ record Settings(
     return new Settings(inputs, twoPhase, faults, limits, runsMax, work, changed, inquiring, logs);
   }
 
-  Settings logs(Function<InstantSource, LogLife> changed) {
+  Settings logs(Function<InstantSource, LogHandle> changed) {
     return new Settings(
         inputs, twoPhase, faults, limits, runsMax, work, participants, inquiring, changed);
   }

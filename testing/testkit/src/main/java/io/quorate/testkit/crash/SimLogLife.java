@@ -18,7 +18,7 @@ import java.util.function.Function;
  */
 record SimLogLife(
     SimTransactionLog disk, TransactionLog log, Function<SimTransactionLog, TransactionLog> view)
-    implements LogLife {
+    implements LogHandle {
 
   static SimLogLife on(SimTransactionLog disk, Function<SimTransactionLog, TransactionLog> view) {
     return new SimLogLife(disk, view.apply(disk), view);
@@ -35,13 +35,13 @@ record SimLogLife(
   }
 
   @Override
-  public LogLife crash(int kept) {
+  public LogHandle crash(int kept) {
     disk.crash(kept);
     return on(disk.openAnother(), view);
   }
 
   @Override
-  public LogLife pause() {
+  public LogHandle pause() {
     disk.persist(disk.volatileAppends());
     return on(disk.openAnother(), view);
   }

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.BeforeEach;
  * durability and time, threads.
  */
 public abstract class TransactionLogContract
-    implements SequencePromises,
-        FencingPromises,
-        LockPromises,
-        DuePromises,
-        DurabilityPromises,
-        ThreadPromises {
+    implements SequenceContract,
+        FencingContract,
+        LockContract,
+        DueContract,
+        DurabilityContract,
+        ThreadContract {
 
   private @Nullable LogHome home;
   private @Nullable TransactionLog log;

@@ -32,7 +32,7 @@ final class Loader {
   private final String directory;
   private final int appendBytesMax;
   private final ConcurrentHashMap<TxId, Entry> entries = new ConcurrentHashMap<>();
-  private final Map<TxId, Gathered> gathered = new HashMap<>();
+  private final Map<TxId, ReplayedTransaction> gathered = new HashMap<>();
   private Epoch newest = Epoch.NONE;
   private Instant latest = Instant.MIN;
   private boolean closedLast;
@@ -147,7 +147,7 @@ final class Loader {
 
   private void take(WalRecord next, byte[] bytes, AppendCodec.Head head, List<LogRecord> records) {
     TxId tx = head.tx();
-    Gathered known = gathered.get(tx);
+    ReplayedTransaction known = gathered.get(tx);
     if (next.type() == Journal.APPEND && known != null) {
       if (head.firstSeq() == 0 && known.hasEnded()) {
         known = null; // That one was forgotten: the id begins anew.
@@ -162,7 +162,7 @@ final class Loader {
       }
     }
     if (known == null) {
-      known = new Gathered(tx, next.type() == Journal.APPEND && head.firstSeq() == 0);
+      known = new ReplayedTransaction(tx, next.type() == Journal.APPEND && head.firstSeq() == 0);
       gathered.put(tx, known);
     }
     if (next.type() == Journal.CARRY && AppendCodec.isOfEnded(next.word1())) {

@@ -152,7 +152,7 @@ final class BatchPlan {
   }
 
   private TxHead.Status statusOf(TxId tx, Stored stored) {
-    return Place.transaction(snapshot.shard(), tx.value())
+    return RowLocation.transaction(snapshot.shard(), tx.value())
         .read("status", stored.status(), Columns::status);
   }
 
@@ -160,7 +160,7 @@ final class BatchPlan {
     @Nullable TxId holder = taken.get(lock);
     @Nullable String stored = snapshot.locks().get(lock);
     if (holder == null && stored != null) {
-      holder = new Place(snapshot.shard(), "lock " + lock).read("tx", stored, TxId::new);
+      holder = new RowLocation(snapshot.shard(), "lock " + lock).read("tx", stored, TxId::new);
     }
     return holder == null || ended.contains(holder) ? null : holder;
   }

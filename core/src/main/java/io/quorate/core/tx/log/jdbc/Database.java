@@ -83,12 +83,12 @@ final class Database implements AutoCloseable {
           tables.force(connection);
           return result;
         };
-    return forCaller(what, () -> once(Borrowed.Use.STATEMENTS, durable));
+    return forCaller(what, () -> once(BorrowedConnection.Use.STATEMENTS, durable));
   }
 
   /** As {@link #transact}, for any number of callers at a time. */
   <T> T submit(String what, Work<T> work) {
-    return forCaller(what, () -> once(Borrowed.Use.TRANSACTIONS, committed(work)));
+    return forCaller(what, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work)));
   }
 
   private <T> T forCaller(String what, SqlCall<T> call) {
@@ -108,7 +108,7 @@ final class Database implements AutoCloseable {
   /** Runs one transaction; what it wrote is durable on return. */
   <T> T transact(String what, Work<T> work) {
     return onOwnThread(
-        () -> patiently(what, () -> once(Borrowed.Use.TRANSACTIONS, committed(work))));
+        () -> patiently(what, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work))));
   }
 
   /** {@code work}, a COMMIT, and what else makes it durable. */
@@ -131,7 +131,7 @@ final class Database implements AutoCloseable {
     Runnable run =
         () -> {
           try {
-            Object unused = once(Borrowed.Use.TRANSACTIONS, committed(work));
+            Object unused = once(BorrowedConnection.Use.TRANSACTIONS, committed(work));
             result.complete(null);
           } catch (SQLException | RuntimeException | Error failure) {
             result.completeExceptionally(failure);
@@ -146,8 +146,8 @@ final class Database implements AutoCloseable {
   }
 
   /** Runs statements once, without trying again, on the calling thread. */
-  private <T> T once(Borrowed.Use use, Work<T> work) throws SQLException {
-    try (Borrowed borrowed = borrow(use)) {
+  private <T> T once(BorrowedConnection.Use use, Work<T> work) throws SQLException {
+    try (BorrowedConnection borrowed = borrow(use)) {
       try {
         return work.on(borrowed.connection());
       } catch (SQLException failure) {
@@ -157,8 +157,9 @@ final class Database implements AutoCloseable {
     }
   }
 
-  Borrowed borrow(Borrowed.Use use) throws SQLException {
-    Borrowed borrowed = Borrowed.of(pool.connection(), use, tables, config.ioTimeout());
+  BorrowedConnection borrow(BorrowedConnection.Use use) throws SQLException {
+    BorrowedConnection borrowed =
+        BorrowedConnection.of(pool.connection(), use, tables, config.ioTimeout());
     try {
       settle(borrowed.connection());
       return borrowed;

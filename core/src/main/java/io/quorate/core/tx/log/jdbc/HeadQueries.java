@@ -79,7 +79,7 @@ final class HeadQueries {
   }
 
   private LogRecord record(TxId tx, int seq, ResultSet row) throws SQLException {
-    Place place = Place.record(shard, tx.value(), seq);
+    RowLocation place = RowLocation.record(shard, tx.value(), seq);
     LogRecord.Kind kind = place.read("kind", row.getInt(2), Columns::kind);
     LogRecord.Force force = row.getBoolean(3) ? LogRecord.Force.FORCED : LogRecord.Force.LAZY;
     @Nullable BigDecimal seconds = row.getBigDecimal(4);

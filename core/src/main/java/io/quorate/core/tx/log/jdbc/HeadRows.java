@@ -41,7 +41,7 @@ final class HeadRows {
    */
   TxHead head(ResultSet row) throws SQLException {
     String id = row.getString(1);
-    Place place = Place.transaction(shard, id);
+    RowLocation place = RowLocation.transaction(shard, id);
     TxId tx = place.read("tx", id, TxId::new);
     BigDecimal seconds = row.getBigDecimal(4);
     Instant due = place.read("due", seconds, Columns::instant);

@@ -110,7 +110,7 @@ final class Leases {
         String holder = row.getString(2);
         Instant now = clock.databaseTime(connection);
         if (!holder.isEmpty() && !holder.equals(owner)) {
-          Place place = new Place(shard, "the row of the epoch");
+          RowLocation place = new RowLocation(shard, "the row of the epoch");
           Duration length = place.read("lease", row.getBigDecimal(3), Columns::duration);
           Instant expires = place.read("expires", row.getBigDecimal(4), Columns::instant);
           Duration remaining = remaining(number, row.getLong(5), length, now, expires);

@@ -98,7 +98,7 @@ final class LogClock {
         return row.next()
             ? later(
                 database,
-                new Place(shard, "the row of the epoch")
+                new RowLocation(shard, "the row of the epoch")
                     .read("clock", row.getBigDecimal(1), Columns::instant))
             : database;
       }

@@ -25,7 +25,7 @@ final class WriterSession implements AutoCloseable {
   private final LogTables tables;
   private final LogClock clock;
   private final HeadQueries queries;
-  private @Nullable Borrowed borrowed;
+  private @Nullable BorrowedConnection borrowed;
 
   WriterSession(Database database, LogTables tables, LogClock clock, HeadQueries queries) {
     this.database = database;
@@ -122,9 +122,9 @@ final class WriterSession implements AutoCloseable {
   }
 
   private Connection connection() throws SQLException {
-    Borrowed mine = borrowed;
+    BorrowedConnection mine = borrowed;
     if (mine == null) {
-      mine = database.borrow(Borrowed.Use.TRANSACTIONS);
+      mine = database.borrow(BorrowedConnection.Use.TRANSACTIONS);
       borrowed = mine;
       tables.opened(mine.connection());
     }
@@ -142,7 +142,7 @@ final class WriterSession implements AutoCloseable {
   /** Gives the connection back. The next batch borrows another. */
   @Override
   public void close() {
-    Borrowed mine = borrowed;
+    BorrowedConnection mine = borrowed;
     if (mine == null) {
       return;
     }

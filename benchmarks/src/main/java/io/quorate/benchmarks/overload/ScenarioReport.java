@@ -1,0 +1,96 @@
+package io.quorate.benchmarks.overload;
+
+import io.quorate.benchmarks.report.Machine;
+import io.quorate.benchmarks.report.Ratio;
+import io.quorate.benchmarks.report.Report;
+import io.quorate.benchmarks.report.Row;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+
+/** Makes a {@link Report}, and pictures, of what became of the calls. */
+public final class ScenarioReport {
+  /** The name of the command and of its result. */
+  public static final String NAME = "resilience";
+
+  /** One line for people. */
+  public static final String TITLE =
+      "calls to a service that becomes slow, stalls or has too much to do";
+
+  private static final List<String> NOT_EQUAL =
+      List.of(
+          "Each subject calls a gRPC server of its own with 10 threads and a queue, at the same"
+              + " time as the others. A tenth of the calls is critical; only Quorate is told so.",
+          "All try three times and wait a second for each answer. concurrency-limits and the"
+              + " subject without a library try again at once.",
+          "resilience4j has Quorate's pauses and open time, which are shorter than its defaults:"
+              + " else it would refuse all calls for a minute. The rest are its defaults.");
+
+  private ScenarioReport() {}
+
+  /** Who takes part. */
+  public static List<String> subjects() {
+    return List.copyOf(Caller.all().keySet());
+  }
+
+  /**
+   * Reports a run.
+   *
+   * @param cost what a policy adds to a call
+   */
+  public static Report of(
+      boolean quick,
+      Machine machine,
+      Instant date,
+      Ratio cost,
+      Map<Scenario, Map<String, List<TimeLine>>> measured) {
+    List<Row> rows = new ArrayList<>();
+    measured.forEach(
+        (trouble, subjects) ->
+            subjects.forEach(
+                (subject, lines) -> {
+                  if (trouble.possible() > 0) {
+                    rows.add(row(subject, "succeeded", "%", trouble, lines, TimeLine::succeeded));
+                    rows.add(
+                        row(subject, "critical", "%", trouble, lines, TimeLine::criticalSucceeded));
+                  }
+                  rows.add(row(subject, "recovery", "s", trouble, lines, TimeLine::recovery));
+                }));
+    return new Report(NAME, TITLE, quick, machine, date, rows, List.of(cost), NOT_EQUAL, Map.of());
+  }
+
+  private static Row row(
+      String subject,
+      String metric,
+      String unit,
+      Scenario trouble,
+      List<TimeLine> lines,
+      ToDoubleFunction<TimeLine> figure) {
+    return Row.of(
+        subject,
+        metric + "@" + trouble.label(),
+        unit,
+        lines.stream().mapToDouble(figure).boxed().toList());
+  }
+
+  /** Draws the last round. */
+  public static List<Path> draw(Path directory, Map<Scenario, Map<String, List<TimeLine>>> measured)
+      throws IOException {
+    List<Path> files = new ArrayList<>();
+    Files.createDirectories(directory);
+    for (Map.Entry<Scenario, Map<String, List<TimeLine>>> each : measured.entrySet()) {
+      Map<String, TimeLine> last = new LinkedHashMap<>();
+      each.getValue().forEach((subject, lines) -> last.put(subject, lines.getLast()));
+      files.add(
+          Files.writeString(
+              directory.resolve(each.getKey().label() + ".svg"), Picture.of(each.getKey(), last)));
+    }
+    return files;
+  }
+}

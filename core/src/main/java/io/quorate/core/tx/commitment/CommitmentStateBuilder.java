@@ -1,0 +1,174 @@
+package io.quorate.core.tx.commitment;
+
+import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.commitment.BranchState.Status;
+import io.quorate.core.tx.commitment.CommitmentState.Course;
+import io.quorate.core.tx.commitment.CommitmentState.Staging;
+import io.quorate.core.tx.machine.Resolution;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A state that is being changed: by facts, which are written, and by what is not worth a record.
+ * Lives for one call of the protocol; not thread-safe.
+ */
+final class CommitmentStateBuilder {
+  private static final byte[] NOTHING = new byte[0];
+
+  final List<BranchState> branches;
+  final Set<String> letGo;
+  Instant startedAt;
+  @Nullable Instant deadline;
+  boolean planned;
+  boolean closed;
+  Staging staging;
+  byte[] value;
+  Course course;
+  String why;
+
+  /** Of a transaction that begins. */
+  CommitmentStateBuilder() {
+    branches = new ArrayList<>(4);
+    letGo = new HashSet<>();
+    startedAt = Instant.EPOCH;
+    staging = Staging.NONE;
+    value = NOTHING;
+    course = Course.OPEN;
+    why = "";
+  }
+
+  CommitmentStateBuilder(CommitmentState from) {
+    branches = new ArrayList<>(from.branches());
+    letGo = from.letGo().isEmpty() ? new HashSet<>(0) : new HashSet<>(from.letGo());
+    startedAt = from.startedAt();
+    deadline = from.deadline();
+    planned = from.planned();
+    closed = from.closed();
+    staging = from.staging();
+    value = from.value();
+    course = from.course();
+    why = from.why();
+  }
+
+  /** Its coordinator was lost: what the branches hold shows what was decided. */
+  void question() {
+    staging = Staging.IN_QUESTION;
+    branches.replaceAll(BranchState::askedBefore);
+  }
+
+  /**
+   * Whether the branches may have decided already: then the coordinator must not decide otherwise.
+   */
+  boolean isInQuestion() {
+    return course == Course.OPEN && staging == Staging.IN_QUESTION;
+  }
+
+  boolean isEnded() {
+    return course == Course.DONE || course == Course.UNDONE;
+  }
+
+  int indexOf(String name) {
+    for (int i = 0; i < branches.size(); i++) {
+      if (branches.get(i).plan().name().equals(name)) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  private void change(String name, UnaryOperator<BranchState> change) {
+    int at = indexOf(name);
+    if (at < 0) {
+      throw new IllegalArgumentException("branch " + name + " was never taken in");
+    }
+    branches.set(at, change.apply(branches.get(at)));
+  }
+
+  void apply(Fact fact) {
+    switch (fact) {
+      case Fact.Began(byte[] opening, Instant at) -> begin(Opening.decode(opening), at);
+      case Fact.Added(List<BranchPlan> more) ->
+          more.forEach(plan -> branches.add(BranchState.of(plan)));
+      case Fact.Staged() -> staging = Staging.ON_RECORD;
+      case Fact.Decided decided -> decide(decided);
+      case Fact.Tried(String branch, int attempt, Instant notBefore, String cause) ->
+          change(branch, known -> known.tried(attempt, notBefore, cause));
+      case Fact.Delivered(String branch) -> change(branch, known -> known.delivered(true));
+      case Fact.Parked(String branch, Phase phase, int attempts, String reason) ->
+          change(branch, known -> known.parked(attempts, reason));
+      case Fact.Conflicted(String branch, Phase phase, String what) ->
+          change(branch, known -> known.conflicted(what));
+      case Fact.Resolved(Resolution resolution, Instant at) -> resolve(resolution);
+      case Fact.Ended() -> end();
+    }
+  }
+
+  /** Every branch has done what was decided, though no record of its own says so. */
+  private void end() {
+    course = course == Course.CONFIRM ? Course.DONE : Course.UNDONE;
+    for (int i = 0; i < branches.size(); i++) {
+      BranchState branch = branches.get(i);
+      if (branch.is(Status.CONFIRMING) || branch.is(Status.CANCELLING)) {
+        branches.set(i, branch.delivered(true));
+      }
+    }
+  }
+
+  void begin(Opening opening, Instant at) {
+    startedAt = at;
+    deadline = opening.timeout() == null ? null : at.plus(opening.timeout());
+    planned = opening.closed();
+    closed = planned;
+    staging = opening.staged() ? Staging.PLANNED : Staging.NONE;
+    opening.branches().forEach(plan -> branches.add(BranchState.of(plan)));
+    if (!opening.held().isEmpty()) {
+      course = Course.CONFIRM;
+      for (int i = 0; i < branches.size(); i++) {
+        byte[] held = opening.held().get(i);
+        branches.set(i, branches.get(i).to(Status.CONFIRMING, "").with(held));
+      }
+    }
+  }
+
+  /** What is neither to be confirmed nor to be cancelled holds nothing, or is done with. */
+  private void decide(Fact.Decided decided) {
+    course = decided.confirm() ? Course.CONFIRM : Course.CANCEL;
+    why = decided.why();
+    value = decided.value();
+    for (int i = 0; i < branches.size(); i++) {
+      BranchState branch = branches.get(i);
+      if (branch.is(Status.ASKED) || branch.is(Status.HELD)) {
+        branches.set(i, branch.to(Status.NOTHING, branch.detail()));
+      }
+    }
+    for (Fact.Held held : decided.confirms()) {
+      change(held.branch(), known -> known.to(Status.CONFIRMING, "").with(held.result()));
+    }
+    for (String branch : decided.cancels()) {
+      change(
+          branch,
+          known ->
+              known.is(Status.CANCELLING) ? known : known.to(Status.CANCELLING, known.detail()));
+    }
+  }
+
+  private void resolve(Resolution resolution) {
+    String note = resolution.action() + " by " + resolution.by() + ": " + resolution.why();
+    change(
+        resolution.branch(),
+        known ->
+            resolution.action() == Resolution.Action.RETRY
+                ? known.to(
+                    known.phase() == Phase.CONFIRM ? Status.CONFIRMING : Status.CANCELLING, note)
+                : known
+                    .delivered(true)
+                    .to(
+                        known.phase() == Phase.CONFIRM ? Status.CONFIRMED : Status.CANCELLED,
+                        note));
+  }
+}

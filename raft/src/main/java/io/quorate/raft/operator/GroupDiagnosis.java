@@ -1,0 +1,199 @@
+package io.quorate.raft.operator;
+
+import io.quorate.raft.transport.grpc.PeerAddress;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answers of a group's nodes, and what follows from them. Pure.
+ *
+ * @param self the node that has asked; it is among the answers
+ * @param failures by id, why a node has not answered
+ */
+record GroupDiagnosis(String self, Map<String, NodeReport> answers, Map<String, String> failures) {
+  private static final long SLOW_DISK_MILLIS = 1_000;
+  private static final long LAG_MAX = 10_000;
+  private static final long FREE_BYTES_MIN = 256 << 20;
+
+  /** The answer that knows most: that of the latest leader, or else of the longest log. */
+  NodeReport best() {
+    return Collections.max(
+        answers.values(),
+        Comparator.comparing(NodeReport::leads)
+            .thenComparingLong(NodeReport::term)
+            .thenComparingLong(NodeReport::lastIndex));
+  }
+
+  /** Whether a node runs; one without an operator service does if the leader hears it. */
+  private boolean isReachable(String id) {
+    return answers.containsKey(id) || (best().leads() && !isSilent(id));
+  }
+
+  private boolean isSilent(String id) {
+    NodeReport best = best();
+    return best.leads()
+        && !best.id().equals(id)
+        && best.followers().getOrDefault(id, NodeReport.SILENT).equals(NodeReport.SILENT);
+  }
+
+  /** Whether a member has answered that the leader has not heard from again yet. */
+  boolean isAnyReturning() {
+    return best().members().keySet().stream()
+        .anyMatch(id -> answers.containsKey(id) && isSilent(id));
+  }
+
+  /** Whether it is known to be able to acknowledge a command now. */
+  boolean works(String id) {
+    NodeReport node = answers.get(id);
+    return node != null
+        && node.stopped() == null
+        && !node.inDoubt()
+        && node.hasRoom()
+        && node.diskWaitMillis() < SLOW_DISK_MILLIS
+        && !isSilent(id);
+  }
+
+  /** How many of these voters may still fail. */
+  int spare(Set<String> voters) {
+    return (int) voters.stream().filter(this::works).count() - (voters.size() / 2 + 1);
+  }
+
+  GroupReport report(int group, Map<Long, PeerAddress> addresses) {
+    NodeReport best = best();
+    int spare =
+        Math.min(
+            spare(best.voters()),
+            best.formerVoters().isEmpty() ? Integer.MAX_VALUE : spare(best.formerVoters()));
+    List<String> problems = ofGroup(best, spare);
+    List<GroupReport.Member> members = new ArrayList<>();
+    best.members()
+        .forEach(
+            (id, kind) -> {
+              NodeReport node = answers.get(id);
+              PeerAddress address = addresses.get(Long.parseUnsignedLong(id));
+              members.add(
+                  new GroupReport.Member(
+                      id,
+                      address == null ? null : address.toString(),
+                      kind,
+                      node == null ? null : Math.max(0, best.commitIndex() - node.appliedIndex()),
+                      silence(id).orElse(null),
+                      node));
+              String problem = node == null ? ofMissing(id) : ofNode(node, kind);
+              if (problem != null) {
+                problems.add("node " + id + " " + problem);
+              }
+            });
+    members.sort(Comparator.comparing(member -> new BigInteger(member.id())));
+    return new GroupReport(
+        group, best.leads() ? best.id() : null, spare, List.copyOf(members), List.copyOf(problems));
+  }
+
+  private Optional<Long> silence(String id) {
+    return answers.values().stream()
+        .flatMap(node -> Stream.ofNullable(node.silentMillis().get(id)))
+        .min(Long::compare);
+  }
+
+  private List<String> ofGroup(NodeReport best, int spare) {
+    List<String> problems = new ArrayList<>();
+    Set<String> voters = best.voters();
+    if (!best.members().containsKey(self)) {
+      problems.add(
+          voters.isEmpty()
+              ? "node " + self + " waits to be added: use add at a member"
+              : "node " + self + " is not a member: add it, or stop it or drop the group there");
+    }
+    List<String> out = voters.stream().filter(id -> !works(id)).toList();
+    if (!out.isEmpty()) {
+      String how =
+          out.stream().anyMatch(answers::containsKey)
+              ? "cannot take writes"
+              : "unreachable"
+                  + out.stream()
+                      .flatMap(id -> silence(id).stream())
+                      .min(Long::compare)
+                      .map(millis -> " for " + ReportText.time(millis))
+                      .orElse("");
+      problems.add(
+          "%s of %s voters %s: %s".formatted(out.size(), voters.size(), how, consequence(spare)));
+    }
+    if (!best.leads() && !voters.isEmpty()) {
+      problems.add(
+          spare < 0
+              ? "no leader: start the voters that are missing; if their disks are lost for good,"
+                  + " see ./quorate raft recover --help"
+              : "no leader answers: if that lasts for more than a few seconds, check that each node"
+                  + " reaches each other one");
+    }
+    if (!best.formerVoters().isEmpty()) {
+      problems.add(
+          "the voters are changing: that needs a majority of "
+              + best.formerVoters()
+              + " and one of "
+              + voters);
+    }
+    return problems;
+  }
+
+  private static String consequence(int spare) {
+    if (spare < 0) {
+      return "the others are no majority";
+    }
+    return spare == 0 ? "the next failure stops this group" : spare + " more may fail";
+  }
+
+  private String ofMissing(String id) {
+    return "does not answer (%s): %s"
+        .formatted(
+            failures.getOrDefault(id, "not asked"),
+            isReachable(id)
+                ? "the leader has just heard from it; check its operator service and its address"
+                : "start it, or remove it and add another");
+  }
+
+  private @Nullable String ofNode(NodeReport node, String kind) {
+    long behind = best().commitIndex() - node.lastIndex();
+    if (node.stopped() != null) {
+      return "has stopped (" + node.stopped() + "): correct the cause and restart it";
+    }
+    if (!node.hasRoom()) {
+      return "has a full disk: free space, and it goes on by itself";
+    }
+    if (node.diskWaitMillis() >= SLOW_DISK_MILLIS) {
+      return "has waited "
+          + ReportText.time(node.diskWaitMillis())
+          + " for its disk: check the disk, or replace the node";
+    }
+    if (isSilent(node.id())) {
+      return "runs, but the leader does not hear it: check addresses, firewall and certificates in"
+          + " both directions";
+    }
+    if ("snapshot".equals(best().followers().get(node.id()))) {
+      return "receives a snapshot: wait";
+    }
+    if (kind.equals(NodeReport.JOINING)) {
+      return "is joining, and votes once it has caught up: wait";
+    }
+    if (node.inDoubt()) {
+      return "may have lost data, and votes once the leader has repaired it: stop no other node";
+    }
+    if (behind > LAG_MAX) {
+      return "lacks " + behind + " entries: wait; if they grow, check its disk and network";
+    }
+    if (node.commitIndex() - node.appliedIndex() > LAG_MAX) {
+      return "applies commands more slowly than they come: look at its state machine";
+    }
+    return node.freeBytes() >= 0 && node.freeBytes() < FREE_BYTES_MIN
+        ? "has only " + ReportText.size(node.freeBytes()) + " of disk left: free space"
+        : null;
+  }
+}

@@ -1,0 +1,117 @@
+package io.quorate.tcc;
+
+import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.CallLimit;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.commitment.BranchPlan;
+import io.quorate.core.tx.commitment.Participants;
+import io.quorate.core.tx.commitment.Terms;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The participants of a coordinator, and the limits on callers' reservations. */
+final class ParticipantTable implements Participants {
+
+  /**
+   * With as many answers of the longest kind and the longest value, the decision still fits into
+   * one record of every log.
+   */
+  static final int BRANCHES_MAX = 128;
+
+  /** The inputs of branches that are reserved together share a record. */
+  static final int INPUT_BYTES_MAX = 3 << 20;
+
+  /** What an interactive transaction returns is in the decision, beside the answers. */
+  static final int VALUE_BYTES_MAX = 1 << 20;
+
+  private final Map<String, Participant<?, ?>> byName = new TreeMap<>();
+
+  ParticipantTable(Participant<?, ?>... participants) {
+    if (participants.length == 0) {
+      throw new IllegalArgumentException("participants: none (expected: at least one)");
+    }
+    for (Participant<?, ?> participant : participants) {
+      if (byName.put(participant.name(), participant) != null) {
+        throw new IllegalArgumentException(
+            "participants: %s twice (expected: each name once)".formatted(participant.name()));
+      }
+    }
+  }
+
+  /** The participants of these reservations. */
+  static ParticipantTable of(Reservation<?>... reservations) {
+    Map<String, Participant<?, ?>> each = new TreeMap<>();
+    for (Reservation<?> reservation : reservations) {
+      each.put(reservation.participant().name(), reservation.participant());
+    }
+    return new ParticipantTable(each.values().toArray(new Participant<?, ?>[0]));
+  }
+
+  Collection<Participant<?, ?>> all() {
+    return byName.values();
+  }
+
+  private Participant<?, ?> get(String name) {
+    Participant<?, ?> participant = byName.get(name);
+    if (participant == null) {
+      throw new IllegalArgumentException(
+          "participant %s is not registered with this coordinator (expected: one of %s)"
+              .formatted(name, byName.keySet()));
+    }
+    return participant;
+  }
+
+  @Override
+  public Terms terms(String participant) {
+    return get(participant).terms();
+  }
+
+  @Override
+  public Optional<CallLimit> slots(String participant) {
+    return get(participant).slots();
+  }
+
+  @Override
+  public boolean isSameInput(String participant, byte[] first, byte[] second) {
+    return get(participant).input().isSame(first, second);
+  }
+
+  @Override
+  public Verdict perform(BranchRef ref, BranchPlan branch, byte @Nullable [] held)
+      throws Exception {
+    return get(branch.participant()).backend().perform(ref, branch.input(), held);
+  }
+
+  /**
+   * The branches that reservations ask for together.
+   *
+   * @throws IllegalArgumentException one has no registered participant or too long a name, or they
+   *     are none, too many or too long together
+   */
+  List<BranchPlan> plans(String scope, Reservation<?>... reservations) {
+    if (reservations.length == 0 || reservations.length > BRANCHES_MAX) {
+      throw new IllegalArgumentException(
+          "reservations: %d (expected: 1..%d)".formatted(reservations.length, BRANCHES_MAX));
+    }
+    long bytes = 0;
+    List<BranchPlan> plans = new ArrayList<>(reservations.length);
+    for (Reservation<?> reservation : reservations) {
+      Participant<?, ?> unused = get(reservation.participant().name());
+      BranchPlan plan = reservation.within(scope);
+      Participant.requireBranch(plan.name());
+      plans.add(plan);
+      bytes += reservation.bytes();
+    }
+    if (bytes > INPUT_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "reservations: %d bytes encoded (expected: <= %d together)"
+              .formatted(bytes, INPUT_BYTES_MAX));
+    }
+    return plans;
+  }
+}
