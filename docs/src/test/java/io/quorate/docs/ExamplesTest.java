@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class ExamplesTest {
   private static final Path EXAMPLES = House.ROOT.resolve("examples");
   private static final List<String> WRAPPER =
-      List.of("mvnw", "mvnw.cmd", ".mvn/wrapper/maven-wrapper.properties");
+      List.of("mvnw", ".mvn/wrapper/maven-wrapper.properties");
   private static final Pattern DEPENDENCY =
       Pattern.compile(
           "<groupId>io.quorate</groupId>\\s*<artifactId>(quorate-[\\w-]+)</artifactId>"

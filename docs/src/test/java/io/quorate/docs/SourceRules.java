@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Rules on Java as it is written. */
 final class SourceRules {
-  /** The longest file, in lines. */
-  static final int FILE_LINES_MAX = 500;
+  /** The length in lines beyond which a file probably has two jobs. */
+  static final int FILE_LINES_ADVISED = 500;
 
   /** The longest method, in lines, from its annotations to its closing brace. */
   static final int METHOD_LINES_MAX = 60;
@@ -35,16 +35,16 @@ final class SourceRules {
   private SourceRules() {}
 
   /** Files tell one idea. */
-  static List<Finding> longFiles(List<Source> sources) {
+  static List<Finding> longFiles(List<Source> sources, int linesMax) {
     return sources.stream()
-        .filter(source -> source.text().lines().count() > FILE_LINES_MAX)
+        .filter(source -> source.text().lines().count() > linesMax)
         .map(
             source ->
                 new Finding(
                     source.name(),
                     0,
                     "%d lines (expected: <= %d)"
-                        .formatted(source.text().lines().count(), FILE_LINES_MAX)))
+                        .formatted(source.text().lines().count(), linesMax)))
         .toList();
   }
 

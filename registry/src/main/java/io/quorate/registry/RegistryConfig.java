@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.opentelemetry.api.OpenTelemetry;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,61 +92,88 @@ public record RegistryConfig(
 
   /** The same with another namespace. */
   public RegistryConfig namespace(String other) {
-    return new RegistryConfig(
-        other, ttl, timeout, silence, spread, hold, checkEvery, directory, zone, telemetry);
+    return with(copy -> copy.namespace = other);
   }
 
   /** The same with another time to live. */
   public RegistryConfig ttl(Duration other) {
-    return new RegistryConfig(
-        namespace, other, timeout, silence, spread, hold, checkEvery, directory, zone, telemetry);
+    return with(copy -> copy.ttl = other);
   }
 
   /** The same with another limit of calls. */
   public RegistryConfig timeout(Duration other) {
-    return new RegistryConfig(
-        namespace, ttl, other, silence, spread, hold, checkEvery, directory, zone, telemetry);
+    return with(copy -> copy.timeout = other);
   }
 
   /** The same with another time without a sign of life. */
   public RegistryConfig silence(Duration other) {
-    return new RegistryConfig(
-        namespace, ttl, timeout, other, spread, hold, checkEvery, directory, zone, telemetry);
+    return with(copy -> copy.silence = other);
   }
 
   /** The same with another time for registering again. */
   public RegistryConfig spread(Duration other) {
-    return new RegistryConfig(
-        namespace, ttl, timeout, silence, other, hold, checkEvery, directory, zone, telemetry);
+    return with(copy -> copy.spread = other);
   }
 
   /** The same with another time for instances that have vanished together. */
   public RegistryConfig hold(Duration other) {
-    return new RegistryConfig(
-        namespace, ttl, timeout, silence, spread, other, checkEvery, directory, zone, telemetry);
+    return with(copy -> copy.hold = other);
   }
 
   /** The same with another time between two comparisons. */
   public RegistryConfig checkEvery(Duration other) {
-    return new RegistryConfig(
-        namespace, ttl, timeout, silence, spread, hold, other, directory, zone, telemetry);
+    return with(copy -> copy.checkEvery = other);
   }
 
   /** The same with a directory for files. */
   public RegistryConfig directory(Path other) {
-    return new RegistryConfig(
-        namespace, ttl, timeout, silence, spread, hold, checkEvery, other, zone, telemetry);
+    return with(copy -> copy.directory = other);
   }
 
   /** The same in a zone. */
   public RegistryConfig zone(String other) {
-    return new RegistryConfig(
-        namespace, ttl, timeout, silence, spread, hold, checkEvery, directory, other, telemetry);
+    return with(copy -> copy.zone = other);
   }
 
   /** The same with metrics and spans. */
   public RegistryConfig telemetry(OpenTelemetry other) {
-    return new RegistryConfig(
-        namespace, ttl, timeout, silence, spread, hold, checkEvery, directory, zone, other);
+    return with(copy -> copy.telemetry = other);
+  }
+
+  private RegistryConfig with(Consumer<Builder> change) {
+    Builder copy = new Builder(this);
+    change.accept(copy);
+    return copy.build();
+  }
+
+  private static final class Builder {
+    String namespace;
+    Duration ttl;
+    Duration timeout;
+    Duration silence;
+    Duration spread;
+    Duration hold;
+    Duration checkEvery;
+    @Nullable Path directory;
+    @Nullable String zone;
+    @Nullable OpenTelemetry telemetry;
+
+    Builder(RegistryConfig from) {
+      namespace = from.namespace;
+      ttl = from.ttl;
+      timeout = from.timeout;
+      silence = from.silence;
+      spread = from.spread;
+      hold = from.hold;
+      checkEvery = from.checkEvery;
+      directory = from.directory;
+      zone = from.zone;
+      telemetry = from.telemetry;
+    }
+
+    RegistryConfig build() {
+      return new RegistryConfig(
+          namespace, ttl, timeout, silence, spread, hold, checkEvery, directory, zone, telemetry);
+    }
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * How a coordinator works. Immutable; start from {@link #named}.
@@ -73,43 +74,69 @@ public record TwoPhaseConfig(
 
   /** With another {@link #timeout}. */
   public TwoPhaseConfig withTimeout(Duration value) {
-    return new TwoPhaseConfig(
-        name, value, answerWithin, callTimeout, sweepEvery, parallel, answerEarly, runtime);
+    return with(copy -> copy.timeout = value);
   }
 
   /** With another {@link #answerWithin}. */
   public TwoPhaseConfig withAnswerWithin(Duration value) {
-    return new TwoPhaseConfig(
-        name, timeout, value, callTimeout, sweepEvery, parallel, answerEarly, runtime);
+    return with(copy -> copy.answerWithin = value);
   }
 
   /** With another {@link #callTimeout}. */
   public TwoPhaseConfig withCallTimeout(Duration value) {
-    return new TwoPhaseConfig(
-        name, timeout, answerWithin, value, sweepEvery, parallel, answerEarly, runtime);
+    return with(copy -> copy.callTimeout = value);
   }
 
   /** With another {@link #sweepEvery}. */
   public TwoPhaseConfig withSweepEvery(Duration value) {
-    return new TwoPhaseConfig(
-        name, timeout, answerWithin, callTimeout, value, parallel, answerEarly, runtime);
+    return with(copy -> copy.sweepEvery = value);
   }
 
   /** With another {@link #parallel}. */
   public TwoPhaseConfig withParallel(boolean value) {
-    return new TwoPhaseConfig(
-        name, timeout, answerWithin, callTimeout, sweepEvery, value, answerEarly, runtime);
+    return with(copy -> copy.parallel = value);
   }
 
   /** With another {@link #answerEarly}. */
   public TwoPhaseConfig withAnswerEarly(boolean value) {
-    return new TwoPhaseConfig(
-        name, timeout, answerWithin, callTimeout, sweepEvery, parallel, value, runtime);
+    return with(copy -> copy.answerEarly = value);
   }
 
   /** With another {@link #runtime}. */
   public TwoPhaseConfig withRuntime(RuntimeConfig value) {
-    return new TwoPhaseConfig(
-        name, timeout, answerWithin, callTimeout, sweepEvery, parallel, answerEarly, value);
+    return with(copy -> copy.runtime = value);
+  }
+
+  private TwoPhaseConfig with(Consumer<Builder> change) {
+    Builder copy = new Builder(this);
+    change.accept(copy);
+    return copy.build();
+  }
+
+  private static final class Builder {
+    String name;
+    Duration timeout;
+    Duration answerWithin;
+    Duration callTimeout;
+    Duration sweepEvery;
+    boolean parallel;
+    boolean answerEarly;
+    RuntimeConfig runtime;
+
+    Builder(TwoPhaseConfig from) {
+      name = from.name;
+      timeout = from.timeout;
+      answerWithin = from.answerWithin;
+      callTimeout = from.callTimeout;
+      sweepEvery = from.sweepEvery;
+      parallel = from.parallel;
+      answerEarly = from.answerEarly;
+      runtime = from.runtime;
+    }
+
+    TwoPhaseConfig build() {
+      return new TwoPhaseConfig(
+          name, timeout, answerWithin, callTimeout, sweepEvery, parallel, answerEarly, runtime);
+    }
   }
 }

@@ -19,7 +19,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A log whose appends are measured. All else passes through. */
-record MeteredLog(TransactionLog log, TxMetrics metrics, Ticker ticker) implements TransactionLog {
+sealed class MeteredLog implements TransactionLog permits MeteredJoinableLog {
+  private final TransactionLog log;
+  private final TxMetrics metrics;
+  private final Ticker ticker;
+
+  MeteredLog(TransactionLog log, TxMetrics metrics, Ticker ticker) {
+    this.log = log;
+    this.metrics = metrics;
+    this.ticker = ticker;
+  }
 
   @Override
   public void append(Epoch epoch, List<LogRecord> records)

@@ -351,10 +351,9 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
    * closes both.
    */
   public TransactionLog log(TransactionLog log) {
-    MeteredLog metered = new MeteredLog(requireNonNull(log, "log"), metrics, ticker);
     return log instanceof JoinableLog joinable
-        ? new MeteredJoinableLog(metered, joinable)
-        : metered;
+        ? new MeteredJoinableLog(joinable, metrics, ticker)
+        : new MeteredLog(requireNonNull(log, "log"), metrics, ticker);
   }
 
   /**
@@ -362,7 +361,7 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
    * it is durable when that commits, which only the caller sees.
    */
   public JoinableLog log(JoinableLog log) {
-    return new MeteredJoinableLog(new MeteredLog(requireNonNull(log, "log"), metrics, ticker), log);
+    return new MeteredJoinableLog(requireNonNull(log, "log"), metrics, ticker);
   }
 
   /**

@@ -3,16 +3,12 @@ package io.quorate.raft.trace;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.raft.core.Effects;
-import io.quorate.raft.core.HardState;
 import io.quorate.raft.core.Input;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.RaftCore;
-import io.quorate.raft.core.Refusal;
 import io.quorate.raft.core.Role;
-import io.quorate.raft.core.RoleChange;
-import io.quorate.raft.core.StartMessage;
-import io.quorate.raft.core.Starts;
 import io.quorate.raft.core.Status;
+import io.quorate.raft.internal.ForwardingEffects;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.Payload;
 import io.quorate.raft.log.SnapshotMark;
@@ -125,14 +121,10 @@ public final class Tracer {
   }
 
   /** Passes effects on, and reports them. */
-  private final class Watching implements Effects {
-    private Effects out() {
-      return requireNonNull(effects, "effects");
-    }
-
+  private final class Watching implements ForwardingEffects {
     @Override
-    public void hardState(long write, HardState state) {
-      out().hardState(write, state);
+    public Effects out() {
+      return requireNonNull(effects, "effects");
     }
 
     @Override
@@ -148,11 +140,6 @@ public final class Tracer {
         }
       }
       out().append(write, batch);
-    }
-
-    @Override
-    public void truncate(long write, long firstIndex) {
-      out().truncate(write, firstIndex);
     }
 
     @Override
@@ -216,46 +203,6 @@ public final class Tracer {
         tell(Name.APPLY_CONF_CHANGE, null, now.voters());
       }
       out().apply(index);
-    }
-
-    @Override
-    public void readReady(long read, long index) {
-      out().readReady(read, index);
-    }
-
-    @Override
-    public void readRefused(long read, Refusal why) {
-      out().readRefused(read, why);
-    }
-
-    @Override
-    public void refused(Refusal why) {
-      out().refused(why);
-    }
-
-    @Override
-    public void compact(long index) {
-      out().compact(index);
-    }
-
-    @Override
-    public boolean sendStart(long to, StartMessage message) {
-      return out().sendStart(to, message);
-    }
-
-    @Override
-    public void starts(long write, Starts starts) {
-      out().starts(write, starts);
-    }
-
-    @Override
-    public void doubtOver(long write) {
-      out().doubtOver(write);
-    }
-
-    @Override
-    public void role(RoleChange change) {
-      out().role(change);
     }
   }
 }

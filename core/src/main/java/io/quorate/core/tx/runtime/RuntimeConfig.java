@@ -7,6 +7,7 @@ import io.quorate.core.tx.machine.TxObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * How a coordinator runs. Immutable; start from {@link #defaults()}. No duration is longer than
@@ -112,181 +113,109 @@ public record RuntimeConfig(
    * the other.
    */
   public RuntimeConfig withOwner(String value) {
-    return new RuntimeConfig(
-        value,
-        lease,
-        acquireWait,
-        pollInterval,
-        recoveriesMax,
-        liveMax,
-        putAsideAfter,
-        callGrace,
-        closeWait,
-        observers,
-        listeners);
+    return with(copy -> copy.owner = value);
   }
 
   /** With another {@link #lease}. */
   public RuntimeConfig withLease(Duration value) {
-    return new RuntimeConfig(
-        owner,
-        value,
-        acquireWait,
-        pollInterval,
-        recoveriesMax,
-        liveMax,
-        putAsideAfter,
-        callGrace,
-        closeWait,
-        observers,
-        listeners);
+    return with(copy -> copy.lease = value);
   }
 
   /** With another {@link #acquireWait}. */
   public RuntimeConfig withAcquireWait(Duration value) {
-    return new RuntimeConfig(
-        owner,
-        lease,
-        value,
-        pollInterval,
-        recoveriesMax,
-        liveMax,
-        putAsideAfter,
-        callGrace,
-        closeWait,
-        observers,
-        listeners);
+    return with(copy -> copy.acquireWait = value);
   }
 
   /** With another {@link #pollInterval}. */
   public RuntimeConfig withPollInterval(Duration value) {
-    return new RuntimeConfig(
-        owner,
-        lease,
-        acquireWait,
-        value,
-        recoveriesMax,
-        liveMax,
-        putAsideAfter,
-        callGrace,
-        closeWait,
-        observers,
-        listeners);
+    return with(copy -> copy.pollInterval = value);
   }
 
   /** With another {@link #recoveriesMax}. */
   public RuntimeConfig withRecoveriesMax(int value) {
-    return new RuntimeConfig(
-        owner,
-        lease,
-        acquireWait,
-        pollInterval,
-        value,
-        liveMax,
-        putAsideAfter,
-        callGrace,
-        closeWait,
-        observers,
-        listeners);
+    return with(copy -> copy.recoveriesMax = value);
   }
 
   /** With another {@link #liveMax}. */
   public RuntimeConfig withLiveMax(int value) {
-    return new RuntimeConfig(
-        owner,
-        lease,
-        acquireWait,
-        pollInterval,
-        recoveriesMax,
-        value,
-        putAsideAfter,
-        callGrace,
-        closeWait,
-        observers,
-        listeners);
+    return with(copy -> copy.liveMax = value);
   }
 
   /** With another {@link #putAsideAfter}. */
   public RuntimeConfig withPutAsideAfter(Duration value) {
-    return new RuntimeConfig(
-        owner,
-        lease,
-        acquireWait,
-        pollInterval,
-        recoveriesMax,
-        liveMax,
-        value,
-        callGrace,
-        closeWait,
-        observers,
-        listeners);
+    return with(copy -> copy.putAsideAfter = value);
   }
 
   /** With another {@link #callGrace}. */
   public RuntimeConfig withCallGrace(Duration value) {
-    return new RuntimeConfig(
-        owner,
-        lease,
-        acquireWait,
-        pollInterval,
-        recoveriesMax,
-        liveMax,
-        putAsideAfter,
-        value,
-        closeWait,
-        observers,
-        listeners);
+    return with(copy -> copy.callGrace = value);
   }
 
   /** With another {@link #closeWait}. */
   public RuntimeConfig withCloseWait(Duration value) {
-    return new RuntimeConfig(
-        owner,
-        lease,
-        acquireWait,
-        pollInterval,
-        recoveriesMax,
-        liveMax,
-        putAsideAfter,
-        callGrace,
-        value,
-        observers,
-        listeners);
+    return with(copy -> copy.closeWait = value);
   }
 
   /** With one more observer; see {@link CallScope} for one that does more than look. */
   public RuntimeConfig observedBy(TxObserver observer) {
     List<TxObserver> more = new ArrayList<>(observers);
     more.add(requireNonNull(observer, "observer"));
-    return new RuntimeConfig(
-        owner,
-        lease,
-        acquireWait,
-        pollInterval,
-        recoveriesMax,
-        liveMax,
-        putAsideAfter,
-        callGrace,
-        closeWait,
-        more,
-        listeners);
+    return with(copy -> copy.observers = more);
   }
 
   /** With one more listener. */
   public RuntimeConfig watchedBy(CoordinatorListener listener) {
     List<CoordinatorListener> more = new ArrayList<>(listeners);
     more.add(requireNonNull(listener, "listener"));
-    return new RuntimeConfig(
-        owner,
-        lease,
-        acquireWait,
-        pollInterval,
-        recoveriesMax,
-        liveMax,
-        putAsideAfter,
-        callGrace,
-        closeWait,
-        observers,
-        more);
+    return with(copy -> copy.listeners = more);
+  }
+
+  private RuntimeConfig with(Consumer<Builder> change) {
+    Builder copy = new Builder(this);
+    change.accept(copy);
+    return copy.build();
+  }
+
+  private static final class Builder {
+    String owner;
+    Duration lease;
+    Duration acquireWait;
+    Duration pollInterval;
+    int recoveriesMax;
+    int liveMax;
+    Duration putAsideAfter;
+    Duration callGrace;
+    Duration closeWait;
+    List<TxObserver> observers;
+    List<CoordinatorListener> listeners;
+
+    Builder(RuntimeConfig from) {
+      owner = from.owner;
+      lease = from.lease;
+      acquireWait = from.acquireWait;
+      pollInterval = from.pollInterval;
+      recoveriesMax = from.recoveriesMax;
+      liveMax = from.liveMax;
+      putAsideAfter = from.putAsideAfter;
+      callGrace = from.callGrace;
+      closeWait = from.closeWait;
+      observers = from.observers;
+      listeners = from.listeners;
+    }
+
+    RuntimeConfig build() {
+      return new RuntimeConfig(
+          owner,
+          lease,
+          acquireWait,
+          pollInterval,
+          recoveriesMax,
+          liveMax,
+          putAsideAfter,
+          callGrace,
+          closeWait,
+          observers,
+          listeners);
+    }
   }
 }

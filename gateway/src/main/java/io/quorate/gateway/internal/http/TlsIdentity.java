@@ -13,16 +13,17 @@ import java.security.PublicKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** A certificate with its issuers, and the key that belongs to it. */
 public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
   private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]*)");
-  private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)");
+  private static final Pattern CERTIFICATE =
+      Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
 
   /**
    * Reads PEM files.
@@ -59,19 +60,24 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
    */
   public static List<X509Certificate> certificates(Path file) {
     try {
-      List<X509Certificate> all = new ArrayList<>();
-      CertificateFactory factory = CertificateFactory.getInstance("X.509");
-      Matcher pem = CERTIFICATE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-      while (pem.find()) {
-        all.add(
-            (X509Certificate)
-                factory.generateCertificate(
-                    new ByteArrayInputStream(Base64.getMimeDecoder().decode(pem.group(1)))));
-      }
+      // The factory rejects a file that also contains the key.
+      String pem =
+          CERTIFICATE
+              .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+              .results()
+              .map(block -> block.group() + "\n")
+              .collect(Collectors.joining());
+      List<X509Certificate> all =
+          CertificateFactory.getInstance("X.509")
+              .generateCertificates(
+                  new ByteArrayInputStream(pem.getBytes(StandardCharsets.ISO_8859_1)))
+              .stream()
+              .map(X509Certificate.class::cast)
+              .toList();
       if (all.isEmpty()) {
         throw new IllegalArgumentException(file + ": no certificate (expected: a PEM file)");
       }
-      return List.copyOf(all);
+      return all;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalArgumentException(file + ": cannot be read (expected: a PEM file)", e);
     }
