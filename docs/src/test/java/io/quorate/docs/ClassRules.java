@@ -80,13 +80,13 @@ final class ClassRules {
         .toList();
   }
 
-  /** What is internal to a module is used by that module alone; all tools share one parser. */
+  /** What is internal to a module is used by that module alone; core's is for all modules. */
   static List<Finding> internals(JavaClasses classes) {
     return dependencies(
         classes,
         (from, to) ->
             to.getPackageName().matches("io\\.quorate\\..*\\binternal\\b.*")
-                && !to.getPackageName().equals("io.quorate.core.internal.cli")
+                && !to.getPackageName().startsWith("io.quorate.core.internal")
                 && !module(from).equals(module(to)),
         "internal to another module");
   }

@@ -1,5 +1,6 @@
 package io.quorate.raft;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.raft.replica.ReplicaConfig;
@@ -19,7 +20,10 @@ import java.util.List;
  *
  * <p>The node then neither votes nor campaigns until the leader has readmitted it. If a majority of
  * the voters has lost data, there is no leader: see {@link RecoverTool}.
+ *
+ * @hidden
  */
+@Internal
 public final class LostDataTool {
   private LostDataTool() {}
 

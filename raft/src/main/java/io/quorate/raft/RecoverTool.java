@@ -1,5 +1,6 @@
 package io.quorate.raft;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.raft.core.HardState;
@@ -31,7 +32,10 @@ import java.util.List;
  * <p>The tool appends a configuration with the named voters to this node's log, in a new term. From
  * then on it is a configuration like any other. The node leads at once, without the votes of the
  * others, and takes them in when they are there.
+ *
+ * @hidden
  */
+@Internal
 public final class RecoverTool {
   private RecoverTool() {}
 

@@ -1,5 +1,6 @@
 package io.quorate.twopc;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.time.Ticker;
@@ -40,7 +41,10 @@ import javax.sql.DataSource;
  * <p>Both lock the directory of a file log, and fail while a coordinator has it open: use that
  * one's operator API then. Exit codes: 0 nothing is in doubt (any more), 1 something is, 2 wrong
  * usage, or no log.
+ *
+ * @hidden
  */
+@Internal
 public final class InDoubtTool {
   static final int CLEAR = 0;
   static final int IN_DOUBT = 1;

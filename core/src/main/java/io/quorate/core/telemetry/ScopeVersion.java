@@ -1,8 +1,14 @@
 package io.quorate.core.telemetry;
 
+import io.quorate.core.internal.Internal;
 import java.util.Objects;
 
-/** The version of a module's instrumentation scope. */
+/**
+ * The version of a module's instrumentation scope.
+ *
+ * @hidden
+ */
+@Internal
 public final class ScopeVersion {
   private ScopeVersion() {}
 

@@ -1,11 +1,17 @@
 package io.quorate.core.time;
 
+import io.quorate.core.internal.Internal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** Runs work that may hang in a driver, and waits for it for a limited time. */
+/**
+ * Runs work that may hang in a driver, and waits for it for a limited time.
+ *
+ * @hidden
+ */
+@Internal
 public final class BoundedWait {
   private BoundedWait() {}
 

@@ -1,11 +1,17 @@
 package io.quorate.core.tls;
 
+import io.quorate.core.internal.Internal;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 
-/** Checks keys before they are used: TLS would notice a wrong one only in each handshake. */
+/**
+ * Checks keys before they are used: TLS would notice a wrong one only in each handshake.
+ *
+ * @hidden
+ */
+@Internal
 public final class KeyPairs {
   private KeyPairs() {}
 

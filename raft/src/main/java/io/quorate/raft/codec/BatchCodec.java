@@ -2,6 +2,7 @@ package io.quorate.raft.codec;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.Payload;
 import java.nio.ByteBuffer;
@@ -28,7 +29,10 @@ import java.nio.ByteBuffer;
  * <p>To write a batch without copying its payload, gather {@link #header} and {@link #payload}.
  * Decoding copies nothing either: the batch's commands are a slice of the buffer, which must not
  * change any more. Stateless and thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class BatchCodec {
   /** The version that is written, and the only one that is read. */
   public static final int VERSION = 1;

@@ -2,6 +2,7 @@ package io.quorate.raft.codec;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.log.Payload;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
@@ -12,7 +13,10 @@ import java.util.NoSuchElementException;
  * Packs many commands into one buffer and unpacks them: each command is its length, four bytes,
  * big-endian, followed by its bytes. This library's runtime encodes {@link Payload.Commands} this
  * way. Stateless and thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class CommandList {
   private CommandList() {}
 

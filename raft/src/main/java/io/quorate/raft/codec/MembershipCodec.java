@@ -1,5 +1,6 @@
 package io.quorate.raft.codec;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.quorum.NodeIds;
 import java.nio.ByteBuffer;
@@ -9,7 +10,10 @@ import java.nio.ByteBuffer;
  * outgoing, learners, learnersNext and promoting, each as a count of two bytes and its ids in
  * ascending order, eight bytes each, big-endian. Each membership has exactly one encoding, and no
  * other is accepted. Stateless and thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class MembershipCodec {
   /** The largest number of ids in a set. */
   public static final int IDS_MAX = 1024;

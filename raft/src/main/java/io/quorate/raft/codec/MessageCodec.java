@@ -2,6 +2,7 @@ package io.quorate.raft.codec;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.Payload;
@@ -32,7 +33,10 @@ import java.nio.ByteBuffer;
  *
  * <p><b>Malicious input.</b> Decoding allocates at most a small multiple of the source's size,
  * whatever the source contains. Stateless and thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class MessageCodec {
   /** The version that is written, and the only one that is read. */
   public static final int VERSION = 1;

@@ -1,5 +1,6 @@
 package io.quorate.raft.codec;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.core.StartMessage;
 import java.nio.ByteBuffer;
 
@@ -11,7 +12,10 @@ import java.nio.ByteBuffer;
  *   kind 15  Started     flag: lost           boot, remembered, since, round
  *   kind 16  StartKnown  flag: has no vote    boot, at
  * </pre>
+ *
+ * @hidden
  */
+@Internal
 public final class StartCodec {
   private static final byte STARTED = 15;
   private static final byte START_KNOWN = 16;

@@ -2,6 +2,7 @@ package io.quorate.raft.operator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.tx.codec.Codec;
@@ -19,7 +20,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** {@link RaftOperator} on the command line. See {@code quorate raft --help}. */
+/**
+ * {@link RaftOperator} on the command line. See {@code quorate raft --help}.
+ *
+ * @hidden
+ */
+@Internal
 public final class OperatorTool {
   private static final List<String> TLS = List.of("--cert", "--key", "--cacert");
   private static final List<String> COMMON =

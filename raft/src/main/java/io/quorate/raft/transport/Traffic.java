@@ -1,11 +1,15 @@
 package io.quorate.raft.transport;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.core.Message;
 
 /**
  * The two classes of messages. A transport sends them separately, so that neither waits for the
  * other.
+ *
+ * @hidden
  */
+@Internal
 public enum Traffic {
   /** Heartbeats, votes, reads and their answers: small, and elections depend on them. */
   CONTROL,

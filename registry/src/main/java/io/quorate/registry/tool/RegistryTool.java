@@ -3,6 +3,7 @@ package io.quorate.registry.tool;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.Status;
+import io.quorate.core.internal.Internal;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.registry.Configuration;
@@ -21,7 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 
-/** Shows and changes what is in a registry. See {@code quorate registry --help}. */
+/**
+ * Shows and changes what is in a registry. See {@code quorate registry --help}.
+ *
+ * @hidden
+ */
+@Internal
 public final class RegistryTool {
   private static final int PATIENCE_SECONDS = 10;
   private static final Codec<Listed> LISTED = Codec.json(Listed.class);

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.codec;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.machine.Resolution;
 import java.io.DataInputStream;
@@ -18,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>What cannot be read throws {@link IOException} or {@link IllegalArgumentException}; nothing
  * larger than what is left is ever allocated. Stateless.
+ *
+ * @hidden
  */
+@Internal
 public final class RecordFields {
   /** Causes and reasons are for people: what is longer, in characters, is cut. */
   public static final int TEXT_LENGTH_MAX = 1_000;

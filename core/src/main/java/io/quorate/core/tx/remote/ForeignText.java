@@ -2,9 +2,15 @@ package io.quorate.core.tx.remote;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Internal;
 import java.nio.charset.StandardCharsets;
 
-/** Shortens and cleans text from another process, so that it fits one log line and a log record. */
+/**
+ * Shortens and cleans text from another process, so that it fits one log line and a log record.
+ *
+ * @hidden
+ */
+@Internal
 public final class ForeignText {
 
   /** How much of a reason is kept, in characters. */

@@ -1,12 +1,16 @@
 package io.quorate.core.tx.runtime;
 
+import io.quorate.core.internal.Internal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
  * For coordinators: a caller that stops waiting for an outcome must leave nothing in the runtime.
+ *
+ * @hidden
  */
+@Internal
 public final class OutcomeFutures {
   private OutcomeFutures() {}
 

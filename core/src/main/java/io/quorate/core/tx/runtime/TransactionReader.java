@@ -1,5 +1,6 @@
 package io.quorate.core.tx.runtime;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
@@ -9,7 +10,12 @@ import io.quorate.core.tx.machine.TransactionProtocol;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads transactions of a log without holding it. Thread-safe. */
+/**
+ * Reads transactions of a log without holding it. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class TransactionReader {
   private final Views views;
 

@@ -1,10 +1,16 @@
 package io.quorate.core.tx.sql;
 
+import io.quorate.core.internal.Internal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** Asks PostgreSQL's JDBC driver, without depending on it. */
+/**
+ * Asks PostgreSQL's JDBC driver, without depending on it.
+ *
+ * @hidden
+ */
+@Internal
 public final class PostgresDriver {
   private static final @Nullable Class<?> CONNECTION = connectionClass();
 

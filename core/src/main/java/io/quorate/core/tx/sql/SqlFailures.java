@@ -1,5 +1,6 @@
 package io.quorate.core.tx.sql;
 
+import io.quorate.core.internal.Internal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
@@ -8,7 +9,12 @@ import java.sql.SQLTransientConnectionException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The kind of failure behind an {@link SQLException}, for PostgreSQL, H2 and MariaDB. */
+/**
+ * The kind of failure behind an {@link SQLException}, for PostgreSQL, H2 and MariaDB.
+ *
+ * @hidden
+ */
+@Internal
 public enum SqlFailures {
   /**
    * The connection is broken or cannot write, or none could be opened. The work was not done,

@@ -1,5 +1,6 @@
 package io.quorate.etcd.machine;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.api.AlarmMember;
 import io.quorate.etcd.api.AlarmRequest;
 import io.quorate.etcd.api.AlarmResponse;
@@ -8,7 +9,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The alarms that members have raised. Each stays until an operator ends it. */
+/**
+ * The alarms that members have raised. Each stays until an operator ends it.
+ *
+ * @hidden
+ */
+@Internal
 public final class AlarmTable {
   private final Set<AlarmMember> raised = new LinkedHashSet<>();
 

@@ -2,8 +2,14 @@ package io.quorate.etcd.machine;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.core.internal.Internal;
 
-/** What etcd answers to a request that it refuses. Clients compare the texts. */
+/**
+ * What etcd answers to a request that it refuses. Clients compare the texts.
+ *
+ * @hidden
+ */
+@Internal
 public enum EtcdError {
   EMPTY_KEY(1, Status.Code.INVALID_ARGUMENT, "key is not provided"),
   KEY_NOT_FOUND(2, Status.Code.INVALID_ARGUMENT, "key not found"),

@@ -1,6 +1,7 @@
 package io.quorate.etcd.machine;
 
 import com.google.protobuf.ByteString;
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.api.AlarmResponse;
 import io.quorate.etcd.api.AlarmType;
 import io.quorate.etcd.api.LeaseRevokeRequest;
@@ -37,7 +38,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Leases.</b> The leader revokes a lease that has ended by a command that names its term. If
  * another term has begun when the command is applied, it changes nothing: the new leader may have
  * renewed the lease. Nor does it if a command has renewed the lease meanwhile.
+ *
+ * @hidden
  */
+@Internal
 public final class EtcdMachine implements StateMachine {
   private static final int SNAPSHOT_VERSION = 1;
   private static final long PROGRESS_NANOS = Duration.ofMinutes(10).toNanos();

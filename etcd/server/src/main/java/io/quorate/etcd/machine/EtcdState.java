@@ -1,6 +1,7 @@
 package io.quorate.etcd.machine;
 
 import com.google.protobuf.MessageLite;
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.api.AlarmRequest;
 import io.quorate.etcd.api.AlarmType;
 import io.quorate.etcd.api.CompactionRequest;
@@ -29,7 +30,10 @@ import java.util.function.Function;
 /**
  * The replicated state: keys and leases. A command has the same result on every node, and changes
  * nothing if it is refused.
+ *
+ * @hidden
  */
+@Internal
 public final class EtcdState {
   /** The longest time to live of a lease. */
   public static final long TTL_SECONDS_MAX = 9_000_000_000L;

@@ -1,5 +1,6 @@
 package io.quorate.etcd.machine;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.store.Changes;
 import io.quorate.etcd.store.Key;
 import io.quorate.etcd.store.Store;
@@ -12,7 +13,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All leases with their keys. When they end is not part of the replicated state. */
+/**
+ * All leases with their keys. When they end is not part of the replicated state.
+ *
+ * @hidden
+ */
+@Internal
 public final class LeaseTable {
 
   /** A lease. */

@@ -1,11 +1,17 @@
 package io.quorate.etcd.machine;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.api.PutRequest;
 import io.quorate.etcd.api.RequestOp;
 import io.quorate.etcd.api.TxnRequest;
 import java.util.List;
 
-/** How much memory requests may take. */
+/**
+ * How much memory requests may take.
+ *
+ * @hidden
+ */
+@Internal
 public final class Quota {
   /** What a key takes besides its bytes and those of its value, about. */
   private static final int KEY_BYTES = 256;

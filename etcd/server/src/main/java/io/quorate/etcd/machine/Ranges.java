@@ -1,6 +1,7 @@
 package io.quorate.etcd.machine;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.api.KeyValue;
 import io.quorate.etcd.api.RangeRequest;
 import io.quorate.etcd.api.RangeRequest.SortOrder;
@@ -15,7 +16,12 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/** Answers range requests from a store; on any thread. */
+/**
+ * Answers range requests from a store; on any thread.
+ *
+ * @hidden
+ */
+@Internal
 public final class Ranges {
   private Ranges() {}
 

@@ -1,6 +1,7 @@
 package io.quorate.etcd.machine;
 
 import com.google.protobuf.ByteString;
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.api.Compare;
 import io.quorate.etcd.api.DeleteRangeRequest;
 import io.quorate.etcd.api.PutRequest;
@@ -14,7 +15,10 @@ import java.util.Set;
 
 /**
  * The rules that a request keeps or breaks whatever the state is. Checked before it is proposed.
+ *
+ * @hidden
  */
+@Internal
 public final class RequestChecks {
   /** How many comparisons or operations one list of a transaction may have. */
   public static final int TXN_OPERATIONS_MAX = 128;

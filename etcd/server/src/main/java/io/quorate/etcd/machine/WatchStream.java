@@ -1,5 +1,6 @@
 package io.quorate.etcd.machine;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.api.Event;
 import io.quorate.etcd.api.WatchCreateRequest;
 import io.quorate.etcd.api.WatchRequest;
@@ -18,7 +19,10 @@ import java.util.Set;
  * The watchers of one stream. Nothing is queued for a client that reads slowly: its watchers fall
  * behind, and are sent the history later. If that is compacted meanwhile, they are cancelled. Used
  * on the state machine's thread.
+ *
+ * @hidden
  */
+@Internal
 public final class WatchStream {
   private static final byte[] FIRST_KEY = {0};
   private static final long NO_WATCHER = -1;

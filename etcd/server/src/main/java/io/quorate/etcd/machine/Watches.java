@@ -1,5 +1,6 @@
 package io.quorate.etcd.machine;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.store.KeySpace;
 import io.quorate.etcd.store.Store;
 import java.util.LinkedHashSet;
@@ -7,7 +8,12 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
-/** All watchers of this node. Used on the state machine's thread. */
+/**
+ * All watchers of this node. Used on the state machine's thread.
+ *
+ * @hidden
+ */
+@Internal
 public final class Watches {
   private final KeySpace keys;
   private final LongSupplier nanos;

@@ -3,6 +3,7 @@ package io.quorate.etcd.server;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.grpc.ServerBuilder;
+import io.quorate.core.internal.Internal;
 import io.quorate.core.time.Ticker;
 import io.quorate.etcd.machine.EtcdMachine;
 import io.quorate.etcd.machine.RequestChecks;
@@ -18,7 +19,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
-/** A running member of a cluster: its node in the Raft group, and the server for clients. */
+/**
+ * A running member of a cluster: its node in the Raft group, and the server for clients.
+ *
+ * @hidden
+ */
+@Internal
 public final class EtcdMember implements AutoCloseable {
   /** The group that holds the state. */
   public static final int GROUP = 0;

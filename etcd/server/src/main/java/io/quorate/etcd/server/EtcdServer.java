@@ -6,6 +6,7 @@ import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.api.Member;
 import io.quorate.etcd.machine.Command;
 import io.quorate.etcd.machine.EtcdMachine;
@@ -19,7 +20,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/** Answers clients, with a member's machine and group. */
+/**
+ * Answers clients, with a member's machine and group.
+ *
+ * @hidden
+ */
+@Internal
 public final class EtcdServer implements AutoCloseable {
   /** What etcd adds to the largest command, for the parts of a request around it. */
   private static final int OVERHEAD_BYTES = 512 << 10;

@@ -1,5 +1,6 @@
 package io.quorate.etcd.server;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.machine.EtcdMachine;
 import io.quorate.raft.core.Role;
 import io.quorate.raft.core.RoleChange;
@@ -8,7 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** A group of one node without a log: commands are applied at once, and forgotten. */
+/**
+ * A group of one node without a log: commands are applied at once, and forgotten.
+ *
+ * @hidden
+ */
+@Internal
 public final class LocalGroup implements ServerGroup {
   private static final RoleChange LEADER = new RoleChange(Role.LEADER, 1, 1);
 

@@ -1,6 +1,7 @@
 package io.quorate.etcd.server;
 
 import io.grpc.Status;
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.api.Member;
 import io.quorate.etcd.api.MemberAddRequest;
 import io.quorate.etcd.machine.EtcdError;
@@ -19,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds, promotes and removes members by Raft's operator service, with etcd's errors. Methods block.
+ *
+ * @hidden
  */
+@Internal
 public final class MemberChanges {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 

@@ -2,6 +2,7 @@ package io.quorate.etcd.server;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.core.time.Ticker;
 import io.quorate.etcd.machine.EtcdError;
 import io.quorate.raft.RaftException;
@@ -18,7 +19,10 @@ import java.util.function.Supplier;
 /**
  * The group of a Raft node. Like etcd it waits for a leader for some seconds before it gives up,
  * and repeats only what certainly had no effect.
+ *
+ * @hidden
  */
+@Internal
 public final class RaftGroup implements ServerGroup {
   private static final Executor SOON = CompletableFuture.delayedExecutor(10, MILLISECONDS);
 

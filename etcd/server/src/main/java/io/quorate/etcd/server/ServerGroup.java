@@ -1,10 +1,16 @@
 package io.quorate.etcd.server;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.machine.Group;
 import io.quorate.raft.core.RoleChange;
 import java.util.concurrent.CompletableFuture;
 
-/** The group as the server sees it: also who leads, and how far it has got. */
+/**
+ * The group as the server sees it: also who leads, and how far it has got.
+ *
+ * @hidden
+ */
+@Internal
 public interface ServerGroup extends Group {
   /**
    * How far a node has got in the log.

@@ -1,5 +1,6 @@
 package io.quorate.etcd.server;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -18,7 +19,10 @@ import java.security.NoSuchAlgorithmException;
  * <pre>
  *   "QUORATE1" | state… | zeros | SHA-256 of all that 32
  * </pre>
+ *
+ * @hidden
  */
+@Internal
 public final class SnapshotFormat {
   private static final long MAGIC = 0x51554f5241544531L;
   private static final int PAGE_BYTES = 512;

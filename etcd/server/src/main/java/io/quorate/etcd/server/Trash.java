@@ -1,5 +1,6 @@
 package io.quorate.etcd.server;
 
+import io.quorate.core.internal.Internal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -8,7 +9,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Directories that are deleted when they are not needed any more. */
+/**
+ * Directories that are deleted when they are not needed any more.
+ *
+ * @hidden
+ */
+@Internal
 public final class Trash {
   private Trash() {}
 

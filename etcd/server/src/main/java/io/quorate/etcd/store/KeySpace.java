@@ -1,5 +1,6 @@
 package io.quorate.etcd.store;
 
+import io.quorate.core.internal.Internal;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * changes.put(key, value, 0);
  * keys.commit(changes);
  * }</pre>
+ *
+ * @hidden
  */
+@Internal
 public final class KeySpace {
   private volatile Store latest = Store.EMPTY;
   private @Nullable Compaction compaction;

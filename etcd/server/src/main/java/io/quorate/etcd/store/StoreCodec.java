@@ -1,5 +1,6 @@
 package io.quorate.etcd.store;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.etcd.store.KeyTree.Node;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -22,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The length of the value is -1 for a deletion.
+ *
+ * @hidden
  */
+@Internal
 public final class StoreCodec {
   private static final int DELETED = -1;
 

@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.transport.TransportException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -24,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Calls to an operator service, each on a connection of its own: they are rare, and must not wait
  * for a backoff.
+ *
+ * @hidden
  */
+@Internal
 public final class OperatorCalls {
   private OperatorCalls() {}
 

@@ -10,6 +10,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.transport.TransportException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -25,7 +26,12 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What {@link io.quorate.raft.operator.OperatorService} needs of a transport. Thread-safe. */
+/**
+ * What {@link io.quorate.raft.operator.OperatorService} needs of a transport. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class OperatorPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorPort.class);
   private static final int CALLS_MAX = 64;

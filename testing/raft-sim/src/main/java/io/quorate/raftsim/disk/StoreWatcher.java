@@ -1,9 +1,15 @@
 package io.quorate.raftsim.disk;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.SnapshotMark;
 
-/** Observes the writes of a node. */
+/**
+ * Observes the writes of a node.
+ *
+ * @hidden
+ */
+@Internal
 public interface StoreWatcher {
 
   /** Called before each write; may crash the node. */

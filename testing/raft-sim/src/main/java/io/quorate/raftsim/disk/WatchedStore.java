@@ -1,5 +1,6 @@
 package io.quorate.raftsim.disk;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.core.HardState;
 import io.quorate.raft.core.Starts;
 import io.quorate.raft.log.EntryBatch;
@@ -13,7 +14,10 @@ import java.util.function.Consumer;
  * Observes a store and keeps the contents that its disk must have: once the store has reported a
  * write as durable, the disk must hold it. The invariants are checked against this, not against
  * what the node reports.
+ *
+ * @hidden
  */
+@Internal
 public final class WatchedStore implements ReplicaStore {
   private final ReplicaStore store;
   private final StoreWatcher watcher;

@@ -1,5 +1,6 @@
 package io.quorate.raftsim.net;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
 import io.quorate.raft.transport.Receiver;
@@ -9,7 +10,12 @@ import io.quorate.raft.transport.TransportException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
-/** The transport of a running node in the simulated network. */
+/**
+ * The transport of a running node in the simulated network.
+ *
+ * @hidden
+ */
+@Internal
 public final class SimTransport implements Transport {
 
   /** Inspects messages before they are sent. */

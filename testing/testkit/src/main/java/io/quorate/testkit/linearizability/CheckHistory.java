@@ -1,5 +1,6 @@
 package io.quorate.testkit.linearizability;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.testkit.linearizability.Operation.Outcome;
@@ -23,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Exit codes: 0 all are linearizable; 1 one is not; else 2 one cannot be read, or wrong usage;
  * else 3 of one it is not known, because a limit came first.
+ *
+ * @hidden
  */
+@Internal
 public final class CheckHistory {
   static final int GOOD = 0;
   static final int VIOLATION = 1;

@@ -2,6 +2,7 @@ package io.quorate.core.tx.log.file;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.tx.TxId;
@@ -32,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Exit codes: 0 the log would open, 1 it would be refused (the last line says why), 2 wrong
  * usage, no log that can be read, or no such transaction.
+ *
+ * @hidden
  */
+@Internal
 public final class TransactionLogTool {
   static final int GOOD = 0;
   static final int DAMAGED = 1;

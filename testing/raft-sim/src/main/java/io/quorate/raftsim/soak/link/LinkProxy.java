@@ -1,5 +1,6 @@
 package io.quorate.raftsim.soak.link;
 
+import io.quorate.core.internal.Internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -17,7 +18,10 @@ import java.util.concurrent.locks.ReentrantLock;
  * target, as its {@link LinkState} allows. A fault affects both directions of a connection.
  *
  * <p>Thread-safe. Uses three virtual threads for each connection.
+ *
+ * @hidden
  */
+@Internal
 public final class LinkProxy implements AutoCloseable {
   private static final int PIECE_BYTES = 16 << 10;
   private static final int CONNECT_MILLIS = 2_000;

@@ -1,8 +1,14 @@
 package io.quorate.raftsim.soak.link;
 
+import io.quorate.core.internal.Internal;
 import java.time.Duration;
 
-/** The state of a link. With network namespaces, cut links behave like stalled ones. */
+/**
+ * The state of a link. With network namespaces, cut links behave like stalled ones.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface LinkState {
   /** The link works. */
   LinkState OPEN = new Open();

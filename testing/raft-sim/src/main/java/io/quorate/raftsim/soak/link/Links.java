@@ -1,5 +1,6 @@
 package io.quorate.raftsim.soak.link;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import java.io.IOException;
 import java.util.Collection;
@@ -12,7 +13,10 @@ import java.util.Map;
  *
  * <p>{@link #add}, {@link #remove} and {@link #set} are called by one thread at a time; the other
  * methods are thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public interface Links extends AutoCloseable {
 
   /**

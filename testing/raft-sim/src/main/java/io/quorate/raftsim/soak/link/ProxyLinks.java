@@ -1,5 +1,6 @@
 package io.quorate.raftsim.soak.link;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,7 +10,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Links that are {@link LinkProxy proxies} between ports of the loopback address. */
+/**
+ * Links that are {@link LinkProxy proxies} between ports of the loopback address.
+ *
+ * @hidden
+ */
+@Internal
 public final class ProxyLinks implements Links {
   private static final String LOOPBACK = InetAddress.getLoopbackAddress().getHostAddress();
 

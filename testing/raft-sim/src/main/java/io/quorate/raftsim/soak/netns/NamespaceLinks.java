@@ -1,5 +1,6 @@
 package io.quorate.raftsim.soak.netns;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import io.quorate.raftsim.soak.link.Link;
 import io.quorate.raftsim.soak.link.LinkState;
@@ -32,7 +33,10 @@ import java.util.stream.Collectors;
  * interface, address or rule. Needs root, {@code ip} of iproute2 and {@code nft} of nftables.
  *
  * <p>Thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class NamespaceLinks implements Links {
   private static final Path MARKS = Path.of("/run");
   private static final int PORT = 7400;

@@ -2,6 +2,7 @@ package io.quorate.raftsim.soak.node;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.raft.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -25,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>All are decimal numbers; {@code -} is the value of a register that was never written.
+ *
+ * @hidden
  */
+@Internal
 public final class KeyMachine implements StateMachine {
   /** Makes a snapshot larger than a chunk of its transfer. */
   private static final int PADDING_BYTES = 64 << 10;

@@ -1,5 +1,6 @@
 package io.quorate.raftsim.soak.node;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.DiskFile;
 import io.quorate.core.wal.ForwardingDisk;
@@ -12,7 +13,10 @@ import java.util.concurrent.locks.ReentrantLock;
  * A disk whose fsyncs can be delayed: nothing is durable before the delay has passed.
  *
  * <p>Thread-safe, like the disk that it wraps.
+ *
+ * @hidden
  */
+@Internal
 public final class SlowDisk implements ForwardingDisk {
   private final Disk disk;
   private volatile boolean isFull;

@@ -2,6 +2,7 @@ package io.quorate.raftsim.soak.node;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorate.core.internal.Internal;
 import io.quorate.core.wal.FileSystemDisk;
 import io.quorate.core.wal.WalConfig;
 import io.quorate.raft.RaftNode;
@@ -46,7 +47,10 @@ import java.util.stream.Stream;
  * replaces the addresses of the other nodes. When standard input ends, the parent has ended, and
  * the process exits at once, without closing anything. Exit code {@value #STOPPED}: the node has
  * stopped by itself.
+ *
+ * @hidden
  */
+@Internal
 public final class SoakNode {
   /** The exit code if the node has stopped by itself. */
   public static final int STOPPED = 4;
