@@ -839,6 +839,30 @@
       </properties>
     </profile>
     <profile>
+      <!-- Tests that are selected by -Dtest run in whichever tier they are, unless they need Docker. -->
+      <id>selected-by-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <surefire.excluded.groups>containers</surefire.excluded.groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The same for -Dgroups. -->
+      <id>selected-by-groups</id>
+      <activation>
+        <property>
+          <name>groups</name>
+        </property>
+      </activation>
+      <properties>
+        <surefire.excluded.groups>containers</surefire.excluded.groups>
+      </properties>
+    </profile>
+    <profile>
       <!-- Only the tests that need installed servers, external test vectors or many processes. See .ci/run. -->
       <id>integration</id>
       <properties>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.docs.TextRules.Text;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,5 +55,21 @@ final class FiguresTest {
         .isEmpty();
     assertThat(copies("docs/adr/0001-a.md", "12 µs instead of 30 µs")).hasSize(2);
     assertThat(copies("saga/README.md", "at most 500 a second, 2 attempts, 500 times")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"README.md", "README.zh-CN.md"})
+  void the_headline_figures_are_those_of_the_benchmarks(String readme) {
+    String tables =
+        Specimen.read(House.ROOT.resolve("benchmarks/README.md"))
+            + Specimen.read(House.ROOT.resolve("benchmarks/gateway.md"));
+    assertThat(
+            Specimen.read(House.ROOT.resolve(readme))
+                .lines()
+                .filter(line -> line.matches("\\|[^|]*\\| [\\d,]+ \\|.*"))
+                .map(row -> row.substring(row.indexOf('|', 1)))
+                .flatMap(cells -> Pattern.compile("\\d+(,\\d{3})*").matcher(cells).results()))
+        .isNotEmpty()
+        .allSatisfy(figure -> assertThat(tables).contains("| " + figure.group() + " |"));
   }
 }
