@@ -30,6 +30,7 @@ record Options(
   static final int ORDERS_MIN = 1;
   static final int ORDERS_MAX = 100_000;
 
+  @SuppressWarnings("UnusedMethod") // picocli calls them.
   private static final class Flags {
     @Option(names = "--orders")
     long orders = 3_000;

@@ -80,13 +80,15 @@ final class ClassRules {
         .toList();
   }
 
-  /** What is internal to a module is used by that module alone; core's is for all modules. */
+  /**
+   * What is internal to a module is used by that module alone; all share one parser and one marker.
+   */
   static List<Finding> internals(JavaClasses classes) {
     return dependencies(
         classes,
         (from, to) ->
             to.getPackageName().matches("io\\.quorate\\..*\\binternal\\b.*")
-                && !to.getPackageName().startsWith("io.quorate.core.internal")
+                && !to.getName().matches("io\\.quorate\\.core\\.internal\\.(Internal|cli\\..*)")
                 && !module(from).equals(module(to)),
         "internal to another module");
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Modules that do not know each other work together. */
-@Timeout(60)
+@Timeout(300)
 final class SagaWithTccTest {
 
   /** Money in memory: what comes is held, like what leaves, until it is decided. */

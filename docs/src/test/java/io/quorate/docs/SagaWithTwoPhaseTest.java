@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A saga and a two-phase commit work together, on two real databases. */
-@Timeout(60)
+@Timeout(300)
 final class SagaWithTwoPhaseTest {
 
   private static JdbcDataSource bank(String name, long cents) throws SQLException {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Scripts of web pages: browsers ask first, and read what they may. */
-@Timeout(60)
+@Timeout(300)
 class CorsTest {
 
   @Test

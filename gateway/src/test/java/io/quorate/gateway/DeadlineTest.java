@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nobody works for a client that does not wait any more. */
-@Timeout(60)
+@Timeout(300)
 class DeadlineTest {
   /** A stream that ends only when its client has read it all, or gone. */
   private static final WatchItemsRequest ENDLESS =

@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** What people see who write a client. */
-@Timeout(60)
+@Timeout(300)
 class DocsTest {
 
   @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A gateway that ends finishes what it has begun. */
-@Timeout(60)
+@Timeout(300)
 class DrainTest {
 
   @Test

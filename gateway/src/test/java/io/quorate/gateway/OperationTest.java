@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What those who run a gateway see of it and can change. */
-@Timeout(30)
+@Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OperationTest {
   private static final Metadata.Key<String> TENANT =

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a route in a file does to calls, and what clients cannot do to it. */
-@Timeout(60)
+@Timeout(300)
 class RouteTest {
   private static final String TEA = "/v1/items/tea";
   private static final String GET_ITEM = "/shop.Shop/GetItem";

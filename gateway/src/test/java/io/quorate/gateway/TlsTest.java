@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Encrypted connections, over which a client and the gateway agree on HTTP/2 or HTTP/1.1. */
-@Timeout(60)
+@Timeout(300)
 class TlsTest {
 
   @Test

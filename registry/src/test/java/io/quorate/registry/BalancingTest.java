@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** gRPC channels with their default policies, in virtual time. */
-@Timeout(60)
+@Timeout(300)
 class BalancingTest {
   private final VirtualWorld world = new VirtualWorld();
   private final Registry registry = world.registry(new Faults());

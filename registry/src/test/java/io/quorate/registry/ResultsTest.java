@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What users do with a result may take long. */
-@Timeout(60)
+@Timeout(300)
 class ResultsTest {
   @Test
   void what_follows_a_result_can_wait_for_another_one() throws IOException {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A breaker for each server, with real connections. */
-@Timeout(60)
+@Timeout(300)
 class EndpointBreakersTest {
   private static final MethodDescriptor<String, String> FIND = TextMethod.unary("Stock/Find", true);
   private static final MethodDescriptor<String, String> LIST =

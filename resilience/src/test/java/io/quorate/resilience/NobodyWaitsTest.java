@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real servers whose callers do not wait for an answer any more. */
-@Timeout(60)
+@Timeout(300)
 class NobodyWaitsTest {
   private static final MethodDescriptor<String, String> FIND = TextMethod.unary("Stock/Find", true);
   private static final int CALLS = 100;

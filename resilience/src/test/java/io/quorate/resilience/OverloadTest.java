@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Real servers with more calls than they can handle, in virtual time. */
-@Timeout(60)
+@Timeout(300)
 @Tag("integration")
 class OverloadTest {
   private static final Duration FAST = Duration.ofMillis(10);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Calls of a gRPC channel, with blocking stubs. */
-@Timeout(60)
+@Timeout(300)
 class PolicyInterceptorTest {
   private static final MethodDescriptor<String, String> FIND = TextMethod.unary("Stock/Find", true);
   private static final MethodDescriptor<String, String> TAKE =

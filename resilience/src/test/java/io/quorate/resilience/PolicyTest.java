@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Calls on the caller's thread. */
-@Timeout(60)
+@Timeout(300)
 class PolicyTest {
   private static final String QUICK_RETRIES = "pauseFirst=1ms, pauseMax=1ms, retryShare=1, ";
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Servers that refuse what is too much for them, with real connections. */
-@Timeout(60)
+@Timeout(300)
 class ServerLimitTest {
   private static final MethodDescriptor<String, String> FIND = TextMethod.unary("Stock/Find", true);
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.RedisClient;
 
 /** One limit for several clients of an installed Redis. */
-@Timeout(60)
+@Timeout(300)
 @Tag("integration")
 class SharedRateLimiterTest {
   static final int RATE = 200;

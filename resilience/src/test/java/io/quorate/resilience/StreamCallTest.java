@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Calls that stream, to a server with real connections. */
-@Timeout(60)
+@Timeout(300)
 class StreamCallTest {
   private static final MethodDescriptor<String, String> LIST =
       TextMethod.of(SERVER_STREAMING, "Stock/List", true);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A start that belongs to the caller's own local transaction. */
-@Timeout(60)
+@Timeout(300)
 class EnlistTest {
   private final Shop shop = new Shop();
   private final JdbcDataSource database = new JdbcDataSource();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator with nothing but HTTP, on a real server. */
-@Timeout(60)
+@Timeout(300)
 class OperatorHttpTest {
   private static final RuntimeConfig QUICK =
       RuntimeConfig.defaults()

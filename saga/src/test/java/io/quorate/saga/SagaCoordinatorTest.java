@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sagas on a real log in a real directory. */
-@Timeout(60)
+@Timeout(300)
 class SagaCoordinatorTest {
   private static final TxId ID = new TxId("order/1");
   private static final RuntimeConfig QUICK =

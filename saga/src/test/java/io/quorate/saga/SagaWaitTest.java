@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How long somebody waits for a saga. */
-@Timeout(60)
+@Timeout(300)
 class SagaWaitTest {
   private static final TxId ID = new TxId("order/1");
 

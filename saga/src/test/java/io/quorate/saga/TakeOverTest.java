@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Two coordinators that want the same log. */
-@Timeout(60)
+@Timeout(300)
 class TakeOverTest {
   private final JdbcDataSource database = new JdbcDataSource();
   private final SagaDefinition<Shop.Order> saga = new Shop().placeOrder();

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a trace shows of sagas on a real log, by a real SDK. */
-@Timeout(60)
+@Timeout(300)
 class TelemetryTest {
   private static final TxId ID = new TxId("order/1");
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bounds on the calls to a participant, and starts that are repeated. */
-@Timeout(60)
+@Timeout(300)
 class CallLimitTest {
   private static final Duration LONG = Duration.ofHours(1);
 

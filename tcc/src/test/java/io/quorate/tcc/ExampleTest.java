@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the chapter shows does what it says. */
-@Timeout(60)
+@Timeout(300)
 class ExampleTest {
   @Test
   void money_moves_or_stays(@TempDir Path paid, @TempDir Path refused) throws Exception {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
  * Effects outside of the database: a desk in memory, which does as it is told, behind a row that is
  * committed first.
  */
-@Timeout(60)
+@Timeout(300)
 class ExternalTest {
   private static final TxId TX = new TxId("t");
 

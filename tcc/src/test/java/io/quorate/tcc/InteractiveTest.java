@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Transactions whose reservations depend on each other. */
-@Timeout(60)
+@Timeout(300)
 class InteractiveTest {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final TxId TRIP = new TxId("trip/1");

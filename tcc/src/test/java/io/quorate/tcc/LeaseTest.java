@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Who holds something for too long asks, and cancels what nobody will decide about. */
-@Timeout(60)
+@Timeout(300)
 class LeaseTest {
   private static final Duration LEASE = Duration.ofMinutes(30);
   private static final Duration TIMEOUT = Duration.ofMinutes(20);

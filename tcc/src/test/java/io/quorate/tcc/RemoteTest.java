@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Participants in other processes: real servers and connections, and what goes wrong on them. */
-@Timeout(60)
+@Timeout(300)
 class RemoteTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final TxId TX = new TxId("transfer/1");

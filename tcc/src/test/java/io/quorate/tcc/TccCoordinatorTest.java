@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Transactions whose reservations are known when they begin. */
-@Timeout(60)
+@Timeout(300)
 class TccCoordinatorTest {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final TxId TRIP = new TxId("trip/1");

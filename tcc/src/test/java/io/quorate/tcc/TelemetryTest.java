@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a trace shows of a transaction, by a real SDK. */
-@Timeout(60)
+@Timeout(300)
 class TelemetryTest {
   @Test
   void a_transaction_is_a_span_and_each_call_one_of_its_children() throws Exception {

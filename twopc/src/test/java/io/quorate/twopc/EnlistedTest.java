@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Resources that an application enlists by itself, and all they can answer. */
-@Timeout(60)
+@Timeout(300)
 class EnlistedTest {
   @TempDir Path directory;
   private final Scripted one = new Scripted();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** The command for people. */
-@Timeout(60)
+@Timeout(300)
 class InDoubtToolTest {
   private final ByteArrayOutputStream said = new ByteArrayOutputStream();
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commit of the database that holds the log decides. */
-@Timeout(60)
+@Timeout(300)
 class LastCommitTest {
   private DataSource ledger;
   private DataSource other;

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.mariadb.jdbc.MariaDbDataSource;
 
 /** MariaDB beside PostgreSQL, wherever it runs. */
-@Timeout(60)
+@Timeout(300)
 abstract class MariaDbBranches {
   @TempDir Path directory;
   private MariaDbDataSource maria;

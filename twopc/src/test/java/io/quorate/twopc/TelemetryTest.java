@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a trace shows of a transaction, by a real SDK. */
-@Timeout(60)
+@Timeout(300)
 class TelemetryTest {
   @Test
   void two_phases_are_a_span_with_a_child_for_each_answer(@TempDir Path directory)

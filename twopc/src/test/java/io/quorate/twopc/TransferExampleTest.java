@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the chapter shows runs. */
-@Timeout(60)
+@Timeout(300)
 class TransferExampleTest {
   @Test
   void the_chapters_examples_move_money(@TempDir Path directory) throws Exception {

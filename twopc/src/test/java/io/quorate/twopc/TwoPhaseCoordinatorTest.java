@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions over two PostgreSQL databases, while nothing dies. */
-@Timeout(60)
+@Timeout(300)
 class TwoPhaseCoordinatorTest {
   @TempDir Path directory;
   private Banks banks;

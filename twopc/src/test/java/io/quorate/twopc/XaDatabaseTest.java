@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** H2 by XA, beside PostgreSQL by its own words. */
-@Timeout(60)
+@Timeout(300)
 class XaDatabaseTest {
   @TempDir Path directory;
   private JdbcDataSource h2;

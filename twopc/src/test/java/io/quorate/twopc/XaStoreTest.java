@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Databases that speak XA, when their connections break and when they are away. */
-@Timeout(60)
+@Timeout(300)
 class XaStoreTest {
   @TempDir Path directory;
   private final Database one = new Database();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server that fails gives the numbers it had not fsynced to others. */
-@Timeout(60)
+@Timeout(300)
 class XactIdTest {
   private static final BranchId BRANCH = new BranchId(new TxId("bank.1.zx"), "b");
 

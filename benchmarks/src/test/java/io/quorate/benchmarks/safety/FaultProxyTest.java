@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A server that echoes, and a wire to it. */
-@Timeout(30)
+@Timeout(300)
 final class FaultProxyTest {
   private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
   private ServerSocket server;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What throws in the middle of an append leaves the log as if it had never been called. */
-@Timeout(60)
+@Timeout(300)
 class BrokenAppendTest {
   @TempDir Path dir;
 

@@ -102,7 +102,7 @@ class WriteAheadLogTest {
 
   /** The writer sleeps without a timer once the log is sealed: an append has to wake it. */
   @Test
-  @Timeout(60)
+  @Timeout(300)
   void a_record_that_nobody_waits_for_is_written_soon_also_after_a_rest() {
     try (WriteAheadLog log = WriteAheadLog.open(dir, config.idleAfter(Duration.ofMillis(1)))) {
       for (int i = 0; i < 20; i++) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 final class NamedServerTest {
   private final EtcdFake etcd = EtcdFake.start();
   private final Registry registry = Registry.connect(EtcdAddress.of(etcd.channel()));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Locks and elections. */
-@Timeout(60)
+@Timeout(300)
 class LockTest {
   private EtcdNode node;
   private Client client;

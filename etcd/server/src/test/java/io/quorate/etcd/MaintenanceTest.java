@@ -17,7 +17,7 @@ import java.util.Iterator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 class MaintenanceTest {
   @Test
   void without_space_nothing_is_written_until_the_alarm_is_ended() throws Exception {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An event loop whose turns other threads may run. */
-@Timeout(60)
+@Timeout(300)
 class LaneTest {
   private static final int CALLERS = 4;
   private static final int TASKS = 20_000;

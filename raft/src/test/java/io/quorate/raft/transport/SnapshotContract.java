@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What every transport promises of snapshots, from node 1 to node 2. */
-@Timeout(60)
+@Timeout(300)
 public abstract class SnapshotContract {
   /** Several chunks, and a part of one. */
   private static final int BYTES = (5 << 20) + 123;

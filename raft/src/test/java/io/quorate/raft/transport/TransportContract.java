@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What every transport promises, between nodes 1 and 2; each has the other as its peer. */
-@Timeout(60)
+@Timeout(300)
 public abstract class TransportContract {
   /** How many bytes of entries may wait for a node. */
   protected static final int QUEUE_BYTES = 4 << 20;

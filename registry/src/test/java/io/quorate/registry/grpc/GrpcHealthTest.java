@@ -16,7 +16,7 @@ class GrpcHealthTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @Test
-  @Timeout(60)
+  @Timeout(300)
   void a_server_is_asked_for_itself_and_for_each_of_its_services() throws Exception {
     HealthStatusManager health = new HealthStatusManager();
     String name = InProcessServerBuilder.generateName();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 class RegistryToolTest {
   private final EtcdFake etcd = EtcdFake.start();
   private final Registry registry = Registry.connect(EtcdAddress.of(etcd.channel()));

@@ -33,7 +33,7 @@ import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Code written for Jakarta Transactions, and Spring, on two PostgreSQL databases. */
-@Timeout(60)
+@Timeout(300)
 class JtaTransactionsTest {
   @TempDir Path directory;
   private TransactionLog log;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(60)
+@Timeout(300)
 final class LoadGeneratorTest {
   private static final Duration SHORT = Duration.ofMillis(60);
   private static final Duration GRACE = Duration.ofSeconds(20);

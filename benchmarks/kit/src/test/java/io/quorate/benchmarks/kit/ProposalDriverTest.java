@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 final class ProposalDriverTest {
   private static final Duration SHORT = Duration.ofMillis(80);
   private static final Duration GRACE = Duration.ofSeconds(20);

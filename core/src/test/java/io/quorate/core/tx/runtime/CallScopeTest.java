@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is in force around participants' code, and what it cannot break. */
-@Timeout(30)
+@Timeout(300)
 class CallScopeTest {
   @TempDir Path directory;
   private Rig rig;

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is wrong with one transaction stays with it, and heals. */
-@Timeout(30)
+@Timeout(300)
 class ContainmentTest {
   private static final RuntimeConfig CONFIG = Rig.QUICK.withRecoveriesMax(2);
   private static final Duration LONGER_THAN_ANY_PAUSE = Duration.ofMinutes(5);

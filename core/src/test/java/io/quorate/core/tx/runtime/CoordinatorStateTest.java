@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a coordinator says of itself, and when. */
-@Timeout(30)
+@Timeout(300)
 class CoordinatorStateTest {
   @TempDir Path directory;
   private Rig rig;

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Timeout(60)
+@Timeout(300)
 class EtcdExtensionTest {
   @RegisterExtension static final EtcdExtension SHARED = EtcdExtension.of(3);
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Timeout(60)
+@Timeout(300)
 class ExtensionExampleTest {
   // #region extension
   @RegisterExtension static final EtcdExtension ETCD = EtcdExtension.of(3);

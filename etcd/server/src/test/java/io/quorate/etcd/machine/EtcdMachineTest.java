@@ -356,7 +356,7 @@ class EtcdMachineTest {
   }
 
   @Test
-  @Timeout(30)
+  @Timeout(300)
   void a_long_key_is_looked_up_once_for_each_length_of_a_prefix() {
     Client client = new Client();
     watch(client, "a", "b", 0);

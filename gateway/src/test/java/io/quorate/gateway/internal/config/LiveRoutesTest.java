@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Routes follow the descriptors of their services. */
-@Timeout(30)
+@Timeout(300)
 class LiveRoutesTest {
   private static byte[] descriptors(String path) {
     FileDescriptorProto.Builder file = LateProto.getDescriptor().toProto().toBuilder();

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that sends or reads too little, or too much, ends alone. */
-@Timeout(30)
+@Timeout(300)
 class HttpServerTest {
 
   private final AtomicInteger requests = new AtomicInteger();

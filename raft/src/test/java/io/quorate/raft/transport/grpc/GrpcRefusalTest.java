@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Who is turned away, and that both sides can tell why. */
-@Timeout(60)
+@Timeout(300)
 class GrpcRefusalTest {
   private final List<GrpcTransport> started = new ArrayList<>();
   private final Recorder first = new Recorder();

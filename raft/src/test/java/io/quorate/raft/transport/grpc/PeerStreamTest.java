@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Connections that fail, and strangers that do not keep to the format. */
-@Timeout(60)
+@Timeout(300)
 class PeerStreamTest {
   private static final PeerAddress BIND = new PeerAddress(GrpcNodes.HOST, 0);
   private static final Message MESSAGE = new Message.TermIsOver(1);

@@ -18,6 +18,7 @@ import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
 import io.quorate.core.tx.log.jdbc.LogDamagedException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -56,7 +57,8 @@ final class JdbcLogDamageTest {
       log = ownLog;
       epoch = log.acquire("node-1", LEASE);
       for (String id : List.of("a", "t", "z")) {
-        log.append(epoch, List.of(due(begin(tx(id)), log.now())));
+        // Not log.now(): it begins a raise of the clock, whose COMMIT would meet a test's fault.
+        log.append(epoch, List.of(due(begin(tx(id)), Instant.EPOCH)));
       }
       scene.play();
     }

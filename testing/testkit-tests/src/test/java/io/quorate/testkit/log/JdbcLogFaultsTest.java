@@ -24,6 +24,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -176,6 +177,7 @@ final class JdbcLogFaultsTest {
     JdbcLogConfig config =
         JdbcLogConfig.builder(away)
             .shard(PostgresServer.uniqueName("away-"))
+            .ticker(() -> 0)
             .unavailableAfter(Duration.ofMillis(300))
             .lazyFlushAfter(Duration.ofSeconds(30))
             .build();
@@ -258,7 +260,8 @@ final class JdbcLogFaultsTest {
   void an_append_blocked_by_an_uncommitted_begin_fails_alone() throws Exception {
     try (Connection application = home.connection()) {
       application.setAutoCommit(false);
-      log.append(application, due(begin(tx("joined")), log.now()));
+      // Not log.now(): it begins a raise of the clock, whose COMMIT would meet the fault below.
+      log.append(application, due(begin(tx("joined")), Instant.EPOCH));
       CountDownLatch held = new CountDownLatch(1);
       CountDownLatch goOn = new CountDownLatch(1);
       faults.onCommit(

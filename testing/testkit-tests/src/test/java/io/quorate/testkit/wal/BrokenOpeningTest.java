@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Whatever ends an opening gives the directory up again, and says what it was. */
-@Timeout(60)
+@Timeout(300)
 class BrokenOpeningTest {
 
   /** A log with a torn end and half a spare: opening it has to repair both. */

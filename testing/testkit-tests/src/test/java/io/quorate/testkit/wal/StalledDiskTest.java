@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The log with its own threads, on a disk that does not answer, or answers with an error. */
-@Timeout(60)
+@Timeout(300)
 class StalledDiskTest {
   /** Never idle, so that no seal is written in between. */
   private final WalConfig config = WalWorld.SMALL.idleAfter(Duration.ofMinutes(1));

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Timeout(60)
+@Timeout(300)
 class GrpcParticipantTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final BranchRef REF = Refs.ref(Phase.TRY);

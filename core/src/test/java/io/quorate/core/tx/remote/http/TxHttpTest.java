@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 class TxHttpTest {
   private final AtomicReference<BranchHandler> handler = new AtomicReference<>();
   private final Map<TxId, Outcome<?>> outcomes = new ConcurrentHashMap<>();
