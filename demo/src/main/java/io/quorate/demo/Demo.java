@@ -9,12 +9,18 @@ import io.quorate.demo.view.Terminal;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.logging.LogManager;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -61,15 +67,20 @@ public final class Demo {
     Terminal terminal = options.headless() ? Terminal.PLAIN : Terminal.detect(System.getenv());
     Screen screen = new Screen(out, terminal, Ticker.system());
     RunFolder folder = RunFolder.create(System.getProperty("quorate.root"));
-    logTo(folder.logs().resolve("demo.log"));
+    logTo(folder.logs());
     Demo demo = new Demo(options, screen, folder);
     Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(demo::interrupted));
     System.exit(demo.run());
   }
 
-  /** What libraries log goes to a file, as in all other processes: the screen is for the story. */
-  private static void logTo(Path file) {
-    System.getProperties().putIfAbsent("org.slf4j.simpleLogger.logFile", file.toString());
+  /** Sends the libraries' logs to files, so that the screen shows the scenario only. */
+  private static void logTo(Path logs) throws IOException {
+    System.getProperties()
+        .putIfAbsent("org.slf4j.simpleLogger.logFile", logs.resolve("demo.log").toString());
+    // gRPC logs through java.util.logging.
+    OutputStream grpc = Files.newOutputStream(logs.resolve("demo-grpc.log"));
+    LogManager.getLogManager().reset();
+    Logger.getLogger("").addHandler(new StreamHandler(grpc, new SimpleFormatter()));
   }
 
   private int run() {

@@ -53,6 +53,7 @@ final class DemoTest {
     }
   }
 
+  @Tag("long")
   @Test
   void every_invariant_holds_although_etcd_and_the_coordinator_are_killed() throws Exception {
     try (Launched demo =

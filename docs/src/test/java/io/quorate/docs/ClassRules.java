@@ -80,9 +80,7 @@ final class ClassRules {
         .toList();
   }
 
-  /**
-   * What is internal to a module is used by that module alone; all share one parser and one marker.
-   */
+  /** Modules do not use each other's internals, except core's argument parser and its marker. */
   static List<Finding> internals(JavaClasses classes) {
     return dependencies(
         classes,

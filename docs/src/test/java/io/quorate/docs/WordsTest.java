@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.docs.TextRules.Text;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pages, Javadoc, comments and messages use the words of the field. */
@@ -46,6 +47,7 @@ final class WordsTest {
     return Words.findings(List.of(new Text(name, text)));
   }
 
+  @Tag("integration")
   @Test
   void the_words_are_those_of_the_field() {
     assertThat(Allowance.apply("words", Words.findings(TextRules.all()), Allowance.ALL)).isEmpty();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Many random histories of those who want one lock, while they lose etcd and etcd stops. */
-@Tag("integration")
+@Tag("long")
 class LockHistoryTest {
   private static final int SEEDS = 300;
   private static final int STEPS = 600;

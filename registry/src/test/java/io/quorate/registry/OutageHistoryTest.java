@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Many random outages: whatever has happened, all instances are found in the end. */
-@Tag("integration")
+@Tag("long")
 class OutageHistoryTest {
   private static final int SEEDS = 300;
   private static final int STEPS = 200;

@@ -84,6 +84,7 @@ abstract class BankScenarios {
     assertMoney(1000, 0);
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @ValueSource(strings = {"read committed", "repeatable read", "serializable"})
   @Tag("trap-15")

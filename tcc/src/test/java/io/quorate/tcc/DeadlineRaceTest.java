@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A transaction's time is up while the last answer comes. */
-@Tag("integration")
+@Tag("long")
 class DeadlineRaceTest {
   private static final int RACES = 100_000;
   private static final int AT_ONCE = 64;

@@ -72,7 +72,7 @@ class TccCrashTest {
     report(of(debit, credit).exhaust(), 8_000);
   }
 
-  @Tag("integration")
+  @Tag("long")
   @Test
   void a_transfer_between_three_databases_survives_every_fault_and_many_pairs() throws Exception {
     Reservation<String> debit = move("bank-a", Move.from("alice", 300));

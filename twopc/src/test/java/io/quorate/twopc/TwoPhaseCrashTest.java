@@ -11,6 +11,7 @@ import io.quorate.testkit.crash.CrashReport;
 import io.quorate.testkit.crash.Verifies;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -26,6 +27,7 @@ import org.postgresql.ds.PGSimpleDataSource;
   "INV-tx-G",
   "INV-tx-I"
 })
+@Tag("integration")
 class TwoPhaseCrashTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

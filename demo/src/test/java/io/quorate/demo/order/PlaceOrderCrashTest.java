@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The very saga the shop runs dies at every append and every message. */
@@ -64,6 +65,7 @@ final class PlaceOrderCrashTest {
     assertThat(report.ends()).containsKeys("done", "undone");
   }
 
+  @Tag("integration")
   @Test
   void placing_an_order_survives_several_faults_drawn_by_seed() {
     CrashReport report = points().faultsMax(4).mishapsMax(2).sample(3_000);

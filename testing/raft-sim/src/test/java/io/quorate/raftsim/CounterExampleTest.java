@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A user's state machine in the simulator. */
@@ -39,6 +40,7 @@ final class CounterExampleTest {
     }
   }
 
+  @Tag("integration")
   @Test
   void a_counter_never_goes_back() {
     for (long seed = 1; seed <= 20; seed++) {

@@ -31,6 +31,7 @@ final class SimulationTest {
   }
 
   /** Each finds a mistake of {@code testing/mutants} that hundreds of seeds before it do not. */
+  @Tag("integration")
   @Test
   void seeds_that_find_rare_mistakes_find_none() {
     for (long seed : new long[] {176, 208, 283, 713, 1513}) {

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
   "INV-tx-I"
 })
 class CommitmentCrashTest {
+  @Tag("integration")
   @ParameterizedTest
   @Tag("trap-1")
   @Tag("trap-4")

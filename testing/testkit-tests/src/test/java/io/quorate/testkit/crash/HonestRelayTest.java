@@ -39,7 +39,7 @@ final class HonestRelayTest {
         .isEqualTo(allBut(Fault.SLOW, Fault.PUT_ASIDE));
   }
 
-  @Tag("integration")
+  @Tag("long")
   @Test
   void two_branches_in_a_row_survive_every_triple_of_faults() {
     CrashReport report = of(Relay.chain("a", "b")).faultsMax(3).exhaust();

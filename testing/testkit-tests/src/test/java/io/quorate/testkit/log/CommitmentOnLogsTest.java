@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * of three branches takes minutes: {@code -Dquorate.branches=3}.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("integration")
+@Tag("long")
 class CommitmentOnLogsTest {
   private static final List<Fault> DEATHS = List.of(Fault.CRASH, Fault.PAUSE);
   private static final int BRANCHES_MAX = Integer.getInteger("quorate.branches", 2);

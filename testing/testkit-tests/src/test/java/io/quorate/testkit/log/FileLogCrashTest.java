@@ -116,7 +116,7 @@ class FileLogCrashTest {
     return world.disk.changes();
   }
 
-  @Tag("integration")
+  @Tag("long")
   @Test
   @Tag("trap-13")
   void the_power_goes_at_every_operation() throws Exception {

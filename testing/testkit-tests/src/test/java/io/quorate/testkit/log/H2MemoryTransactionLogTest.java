@@ -1,6 +1,9 @@
 package io.quorate.testkit.log;
 
+import org.junit.jupiter.api.Tag;
+
 /** The contract on H2 in memory. */
+@Tag("integration")
 final class H2MemoryTransactionLogTest extends TransactionLogContract {
   @Override
   protected LogHome newHome() {

@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -293,6 +294,7 @@ final class JdbcLogPostgresTest {
   }
 
   /** Which catalog a racing session finds the name in differs from round to round. */
+  @Tag("integration")
   @Test
   void tables_are_created_by_many_at_once() throws Exception {
     int sessions = 6;
