@@ -170,7 +170,7 @@ public final class NamespaceLinks implements Links {
     return new PeerAddress(address(node), PORT);
   }
 
-  /** {@inheritDoc} The port is always the same. */
+  /** Sets the state of these links. The port is always the same. */
   @Override
   public void listens(long node, int port) {}
 
@@ -188,7 +188,7 @@ public final class NamespaceLinks implements Links {
   }
 
   /**
-   * {@inheritDoc}
+   * Sets the state of these links.
    *
    * @param state open, cut or stalled; the latter two are the same here
    */
@@ -240,7 +240,7 @@ public final class NamespaceLinks implements Links {
     return "namespaces";
   }
 
-  /** {@inheritDoc} A later run removes what cannot be removed now. */
+  /** Sets the state of these links. A later run removes what cannot be removed now. */
   @Override
   public void close() {
     lock.lock();
