@@ -627,6 +627,8 @@
           <configuration>
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
+            <!-- On the class path, as the code is compiled: a dependency does not export all that the gateway uses. -->
+            <legacyMode>true</legacyMode>
             <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
