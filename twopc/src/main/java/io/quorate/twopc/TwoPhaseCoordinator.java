@@ -47,7 +47,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   private final TwoPhaseConfig config;
   private final Branches branches;
   private final TxNames names;
-  private final TransactionCompletion ending;
+  private final Ending ending;
   private final InDoubtRecovery sweep;
   private final Ticker ticker;
   private final Timers timers;
@@ -66,7 +66,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     this.branches = branches;
     this.ticker = ticker;
     this.names = new TxNames(config.name(), runtime.epoch());
-    this.ending = new TransactionCompletion(runtime, branches, config, last);
+    this.ending = new Ending(runtime, branches, config, last);
     this.sweep = new InDoubtRecovery(runtime, branches, names, ticker);
     this.timers = Timers.system("quorate-twopc-" + runtime.epoch().number());
     this.sweepAtNanos = ticker.nanos();
@@ -106,7 +106,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
                 .formatted(participant, log.getClass().getSimpleName()));
       }
     }
-    var protocol = Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, branches);
+    var protocol = Commitment.protocol(Ending.PROTOCOL, Registration.LAZY, branches);
     TransactionRuntime runtime =
         TransactionRuntime.open(
             log, List.of(protocol), config.runtime().observedBy(event -> follow(branches, event)));
@@ -171,7 +171,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
         }
         throw failed;
       }
-      return TransactionCompletion.with(value, tx.commit());
+      return Ending.with(value, tx.commit());
     }
   }
 
@@ -213,10 +213,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
         Optional.ofNullable(branches.live().get(tx))
             .filter(TwoPhaseTransaction::isUnattended)
             .map(TwoPhaseTransaction::pending);
-    return runtime
-        .outcome(tx)
-        .map(outcome -> TransactionCompletion.with(tx, outcome))
-        .or(() -> here);
+    return runtime.outcome(tx).map(outcome -> Ending.with(tx, outcome)).or(() -> here);
   }
 
   /**

@@ -36,7 +36,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
 
   private static final EnlistedBranch[] NONE = {};
 
-  private final TransactionCompletion ending;
+  private final Ending ending;
   private final TxId id;
   private final long deadlineNanos;
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.ACTIVE);
@@ -67,7 +67,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   /** Reads back the result of a commit that decides; returns whether it is known. */
   private volatile @Nullable BooleanSupplier doubt;
 
-  TwoPhaseTransaction(TransactionCompletion ending, TxId id, long deadlineNanos) {
+  TwoPhaseTransaction(Ending ending, TxId id, long deadlineNanos) {
     this.ending = ending;
     this.id = id;
     this.deadlineNanos = deadlineNanos;

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.BeforeEach;
  * durability and time, threads.
  */
 public abstract class TransactionLogContract
-    implements SequenceContract,
-        FencingContract,
-        LockContract,
-        DueContract,
-        DurabilityContract,
-        ThreadContract {
+    implements SequencePromises,
+        FencingPromises,
+        LockPromises,
+        DuePromises,
+        DurabilityPromises,
+        ThreadPromises {
 
   private @Nullable LogHome home;
   private @Nullable TransactionLog log;

@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Epochs: at most one coordinator writes; leases decide how long the next one waits. */
-interface FencingContract extends LogContract {
+interface FencingPromises extends LogPromises {
 
   @Test
   default void an_older_epoch_can_neither_append_nor_renew_nor_ask_what_is_due() throws Exception {

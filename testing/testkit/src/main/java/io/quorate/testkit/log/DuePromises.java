@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The index of due transactions: recovery, timers and retries. */
-interface DueContract extends LogContract {
+interface DuePromises extends LogPromises {
 
   @Test
   default void a_transaction_is_due_from_its_time_on() throws Exception {

@@ -5,7 +5,7 @@ import io.quorate.core.tx.log.TransactionLog;
 import java.time.Duration;
 
 /** Shared by the groups of contract tests: the log under test and the ways to open it again. */
-interface LogContract {
+interface LogPromises {
 
   /** The lease most tests acquire with: long enough never to run out by itself. */
   Duration LEASE = Duration.ofMinutes(10);

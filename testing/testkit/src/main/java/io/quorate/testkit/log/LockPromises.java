@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Locks: taken with a record, held to the end of their transaction. */
-interface LockContract extends LogContract {
+interface LockPromises extends LogPromises {
 
   @Test
   default void a_held_lock_is_refused_by_name_and_holder_and_nothing_is_written() throws Exception {

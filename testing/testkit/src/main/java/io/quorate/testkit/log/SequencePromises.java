@@ -31,7 +31,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Records of a transaction: what is read back, and the compare-and-set on the sequence. */
-interface SequenceContract extends LogContract {
+interface SequencePromises extends LogPromises {
 
   @Test
   default void records_are_read_back_as_they_were_appended() throws Exception {

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>The caller's thread only waits, so that {@link TwoPhaseConfig#answerWithin} holds whatever a
  * driver, a pool or the log does.
  */
-final class TransactionCompletion {
+final class Ending {
   static final ProtocolId PROTOCOL = new ProtocolId("twopc", "transaction", 1);
   private static final Logger LOGGER = LoggerFactory.getLogger(TwoPhaseCoordinator.class);
 
@@ -58,7 +58,7 @@ final class TransactionCompletion {
           new SynchronousQueue<>(),
           Thread.ofPlatform().daemon().name("quorate-twopc-commit-", 0).factory());
 
-  TransactionCompletion(
+  Ending(
       TransactionRuntime runtime,
       Branches branches,
       TwoPhaseConfig config,

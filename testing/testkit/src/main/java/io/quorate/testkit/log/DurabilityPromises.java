@@ -26,7 +26,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /** What survives, what may be lost, and the log's own time. */
-interface DurabilityContract extends LogContract {
+interface DurabilityPromises extends LogPromises {
 
   @Test
   default void a_crash_loses_no_forced_record() throws Exception {

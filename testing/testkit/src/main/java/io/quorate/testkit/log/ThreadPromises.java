@@ -34,7 +34,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /** Many threads at once, and interrupts. */
-interface ThreadContract extends LogContract {
+interface ThreadPromises extends LogPromises {
 
   @Test
   default void of_concurrent_appends_to_one_sequence_exactly_one_wins() throws Exception {
