@@ -32,7 +32,7 @@ public final class ConfigView<T> implements AutoCloseable {
   private final KeyMirror mirror;
   private final Executor executor;
   private final Listeners<ConfigSnapshot<T>> listeners;
-  private final CallbackDispatcher results;
+  private final Results results;
   private final Consumer<ConfigView<T>> closed;
   private final CompletableFuture<ConfigSnapshot<T>> first = new CompletableFuture<>();
   private volatile ConfigSnapshot<T> current =
@@ -56,7 +56,7 @@ public final class ConfigView<T> implements AutoCloseable {
     this.executor = executor;
     this.closed = closed;
     listeners = new Listeners<>(executor);
-    results = new CallbackDispatcher(loop, executor);
+    results = new Results(loop, executor);
     mirror = mirrors.apply(new Follower());
   }
 

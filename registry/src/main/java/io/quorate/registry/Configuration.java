@@ -57,7 +57,7 @@ public final class Configuration {
 
   private final String name;
   private final RegistryMetrics metrics;
-  private final CallbackDispatcher results;
+  private final Results results;
   private final EtcdClient client;
   private final InstantSource clock;
   private final ByteString entries;
@@ -66,7 +66,7 @@ public final class Configuration {
   Configuration(
       String name,
       RegistryMetrics metrics,
-      CallbackDispatcher results,
+      Results results,
       EtcdClient client,
       InstantSource clock,
       ByteString entries,

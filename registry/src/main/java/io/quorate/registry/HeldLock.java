@@ -20,15 +20,14 @@ import java.util.concurrent.CompletableFuture;
  * <p><b>Threads.</b> All methods may be called by any thread; none waits for etcd.
  */
 public final class HeldLock implements AutoCloseable {
-  private final CallbackDispatcher results;
+  private final Results results;
   private final EtcdClient client;
   private final WaitQueue place;
   private final long token;
   private final Runnable leave;
   private volatile boolean isReleased;
 
-  HeldLock(
-      CallbackDispatcher results, EtcdClient client, WaitQueue place, long token, Runnable leave) {
+  HeldLock(Results results, EtcdClient client, WaitQueue place, long token, Runnable leave) {
     this.results = results;
     this.client = client;
     this.place = place;

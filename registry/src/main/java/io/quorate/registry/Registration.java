@@ -26,7 +26,7 @@ public final class Registration implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Registration.class);
 
   private final EventLoop loop;
-  private final CallbackDispatcher results;
+  private final Results results;
   private final Executor executor;
   private final CompletableFuture<Long> published = new CompletableFuture<>();
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -51,7 +51,7 @@ public final class Registration implements AutoCloseable {
       Consumer<Registration> closed) {
     wanted = new AtomicReference<>(instance);
     this.loop = loop;
-    this.results = new CallbackDispatcher(loop, executor);
+    this.results = new Results(loop, executor);
     this.executor = executor;
     this.closed = closed;
     publication = publisher.publish(this::tell);

@@ -70,7 +70,7 @@ public final class Registry implements AutoCloseable {
    * @param executor calls listeners
    * @param ids random positive numbers
    */
-  record Environment(
+  record Surroundings(
       Timers timers, Ticker ticker, InstantSource clock, Executor executor, RandomIds ids) {}
 
   /** Random positive numbers. */
@@ -80,11 +80,11 @@ public final class Registry implements AutoCloseable {
 
   private final RegistryConfig config;
   private final List<URI> members;
-  private final Environment runtime;
+  private final Surroundings runtime;
   private final Runnable afterwards;
   private final EventLoop loop;
   private final EtcdClient client;
-  private final CallbackDispatcher results;
+  private final Results results;
   private final Watches watches;
   private final LeaseKeeper lease;
   private final RegistryMetrics metrics;
@@ -99,14 +99,14 @@ public final class Registry implements AutoCloseable {
       List<URI> members,
       List<Channel> channels,
       EtcdClient.@Nullable User user,
-      Environment runtime,
+      Surroundings runtime,
       Runnable afterwards) {
     this.config = config;
     this.members = members;
     this.runtime = runtime;
     this.afterwards = afterwards;
     loop = new EventLoop(runtime.timers, runtime.ticker, runtime.ids.next());
-    results = new CallbackDispatcher(loop, runtime.executor);
+    results = new Results(loop, runtime.executor);
     metrics =
         new RegistryMetrics(
             Objects.requireNonNullElse(config.telemetry(), OpenTelemetry.noop()),
@@ -150,7 +150,7 @@ public final class Registry implements AutoCloseable {
         etcd.members(),
         own.isEmpty() ? etcd.channels() : List.copyOf(own),
         etcd.user().isEmpty() ? null : new EtcdClient.User(etcd.user(), etcd.password()),
-        new Environment(
+        new Surroundings(
             timers,
             Ticker.system(),
             InstantSource.system(),

@@ -135,7 +135,7 @@ final class SharedView {
   }
 
   CompletableFuture<ServiceSnapshot> first() {
-    return new CallbackDispatcher(loop, executor).of(first);
+    return new Results(loop, executor).of(first);
   }
 
   /** See {@link ServiceView#onChange}. */

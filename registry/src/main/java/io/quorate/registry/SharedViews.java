@@ -19,14 +19,14 @@ final class SharedViews {
 
   private final EventLoop loop;
   private final RegistryConfig config;
-  private final Registry.Environment runtime;
+  private final Registry.Surroundings runtime;
   private final RegistryMetrics metrics;
   private final Map<String, SharedView> all = new ConcurrentHashMap<>();
 
   SharedViews(
       EventLoop loop,
       RegistryConfig config,
-      Registry.Environment runtime,
+      Registry.Surroundings runtime,
       RegistryMetrics metrics) {
     this.loop = loop;
     this.config = config;

@@ -59,7 +59,7 @@ final class InstalledWorld extends World {
         List.of(),
         List.of(proxy.channel()),
         null,
-        new Registry.Environment(
+        new Registry.Surroundings(
             timers,
             Ticker.system(),
             () -> wallClock(Instant.now()),

@@ -71,7 +71,7 @@ final class VirtualWorld extends World {
         List.of(),
         List.of(ClientInterceptors.intercept(member, faults)),
         null,
-        new Registry.Environment(
+        new Registry.Surroundings(
             time.timers(),
             time.ticker(),
             () -> wallClock(time.now()),

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * Results for users. What they do with one runs on threads of their own: it may take long, or wait
  * for another result, which the event loop has to bring.
  */
-final class CallbackDispatcher {
+final class Results {
   private final EventLoop loop;
   private final Executor executor;
 
@@ -19,7 +19,7 @@ final class CallbackDispatcher {
    *
    * @param executor runs what users do with them
    */
-  CallbackDispatcher(EventLoop loop, Executor executor) {
+  Results(EventLoop loop, Executor executor) {
     this.loop = loop;
     this.executor = executor;
   }
