@@ -1,6 +1,7 @@
 package io.quorate.raftsim.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
 
 import io.quorate.raftsim.soak.Fault.Kind;
 import io.quorate.raftsim.soak.SoakConfig.Network;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes on this machine. */
-@Tag("long")
 final class SoakRunTest {
   private static final Duration SHORT = Duration.ofMillis(700);
 
@@ -41,6 +41,19 @@ final class SoakRunTest {
   }
 
   @Test
+  void a_soak_injects_the_planned_faults_and_writes_its_history_and_verdict() throws Exception {
+    SoakReport report =
+        soaked(
+            Network.PROXIES,
+            new Fault(List.of(Kind.KILL_LEADER, Kind.ONE_WAY), Duration.ofMillis(100)));
+
+    assertThat(report.faults()).containsOnly(entry(Kind.KILL_LEADER, 1), entry(Kind.ONE_WAY, 1));
+    assertThat(report.history()).isNotEmptyFile();
+    assertThat(report.words()).contains("converged").endsWith("verdict: sound");
+  }
+
+  @Tag("long")
+  @Test
   void a_group_that_is_killed_cut_off_and_paused_keeps_all_it_acknowledged() throws Exception {
     SoakReport report =
         soaked(
@@ -54,6 +67,7 @@ final class SoakRunTest {
     assertThat(directory.resolve("summary.json")).content().contains("\"verdict\": \"sound\"");
   }
 
+  @Tag("long")
   @Test
   void members_come_and_go_while_others_are_killed_and_lose_what_they_had() throws Exception {
     SoakReport report =
@@ -68,6 +82,7 @@ final class SoakRunTest {
     }
   }
 
+  @Tag("long")
   @Test
   void a_group_whose_packets_are_lost_goes_on_where_it_was() throws Exception {
     Namespaces.assumeThatTheyCanBeMade();
@@ -80,6 +95,7 @@ final class SoakRunTest {
     assertThat(report.network()).isEqualTo("namespaces");
   }
 
+  @Tag("long")
   @Test
   void a_node_ends_when_its_parent_is_gone_and_leaves_no_door() throws Exception {
     Path doors = Files.createDirectory(directory.resolve("doors"));
