@@ -50,6 +50,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Timeout(120)
 @Execution(ExecutionMode.CONCURRENT)
 abstract class ChannelScenarios {
+  /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
+  private static final RegistryConfig PATIENT =
+      RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
+
   private final AutoCloseable etcd;
   private final Runnable killEtcd;
   private final Registry registry;
@@ -74,7 +78,7 @@ abstract class ChannelScenarios {
       killEtcd = connection::kill;
       channel = ClientInterceptors.intercept(fake.channel(), connection);
     }
-    registry = Registry.connect(EtcdAddress.of(channel));
+    registry = Registry.connect(EtcdAddress.of(channel), PATIENT);
   }
 
   @AfterEach

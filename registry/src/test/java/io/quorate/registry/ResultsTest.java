@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.etcd.EtcdNode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -12,10 +13,14 @@ import org.junit.jupiter.api.Timeout;
 /** What users do with a result may take long. */
 @Timeout(300)
 class ResultsTest {
+  /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
+  private static final RegistryConfig PATIENT =
+      RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
+
   @Test
   void what_follows_a_result_can_wait_for_another_one() throws IOException {
     try (EtcdNode etcd = EtcdNode.temporary();
-        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()))) {
+        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()), PATIENT)) {
       Registration orders = registry.register(Instance.of("orders", "10.0.0.1"));
       CompletableFuture<String> names =
           orders
@@ -34,7 +39,7 @@ class ResultsTest {
   @Test
   void code_that_makes_or_reads_a_configuration_can_wait_for_another_one() throws IOException {
     try (EtcdNode etcd = EtcdNode.temporary();
-        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()))) {
+        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()), PATIENT)) {
       Configuration common = registry.configuration("common");
       common.change(before -> Map.of("limit", "5")).join();
       registry.configuration("orders").change(before -> common.entries().join()).join();

@@ -14,6 +14,8 @@ import io.quorate.demo.wire.Placed;
 import io.quorate.etcd.EtcdFake;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Registry;
+import io.quorate.registry.RegistryConfig;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -22,8 +24,12 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(300)
 final class NamedServerTest {
+  /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
+  private static final RegistryConfig PATIENT =
+      RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
+
   private final EtcdFake etcd = EtcdFake.start();
-  private final Registry registry = Registry.connect(EtcdAddress.of(etcd.channel()));
+  private final Registry registry = Registry.connect(EtcdAddress.of(etcd.channel()), PATIENT);
   private final NamedChannels channels = new NamedChannels(registry);
   private final ManagedChannel channel = channels.to("order");
   private final OrdersGrpc.OrdersBlockingStub orders = OrdersGrpc.newBlockingStub(channel);

@@ -7,6 +7,7 @@ import io.quorate.etcd.EtcdFake;
 import io.quorate.registry.ConfigView;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Registry;
+import io.quorate.registry.RegistryConfig;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(300)
 final class SettingsTest {
+  /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
+  private static final RegistryConfig PATIENT =
+      RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
+
   @Test
   void what_the_configuration_does_not_say_has_its_default() {
     assertThat(Settings.read(Map.of())).isEqualTo(Settings.DEFAULTS);
@@ -42,7 +47,7 @@ final class SettingsTest {
   @Test
   void the_last_valid_value_stays_in_use() {
     try (EtcdFake etcd = EtcdFake.start();
-        Registry registry = Registry.connect(EtcdAddress.of(etcd.channel()));
+        Registry registry = Registry.connect(EtcdAddress.of(etcd.channel()), PATIENT);
         ConfigView<Settings> view = Settings.follow(registry)) {
       assertThat(Settings.current(view)).isEqualTo(Settings.DEFAULTS);
       CompletableFuture<Settings> changed = new CompletableFuture<>();

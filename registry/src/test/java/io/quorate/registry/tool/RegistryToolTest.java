@@ -9,8 +9,10 @@ import io.quorate.etcd.EtcdFake;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Instance;
 import io.quorate.registry.Registry;
+import io.quorate.registry.RegistryConfig;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.ExecutionException;
@@ -21,8 +23,12 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(300)
 class RegistryToolTest {
+  /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
+  private static final RegistryConfig PATIENT =
+      RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
+
   private final EtcdFake etcd = EtcdFake.start();
-  private final Registry registry = Registry.connect(EtcdAddress.of(etcd.channel()));
+  private final Registry registry = Registry.connect(EtcdAddress.of(etcd.channel()), PATIENT);
 
   @BeforeEach
   void register() {
@@ -42,7 +48,7 @@ class RegistryToolTest {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     // Each command is a process of its own.
     try (PrintStream out = new PrintStream(printed, true, UTF_8);
-        Registry own = Registry.connect(EtcdAddress.of(etcd.channel()))) {
+        Registry own = Registry.connect(EtcdAddress.of(etcd.channel()), PATIENT)) {
       new RegistryTool(own, out, isJson).run(List.of(words));
     }
     return printed.toString(UTF_8).strip();

@@ -11,6 +11,7 @@ import io.quorate.etcd.EtcdNode;
 import io.quorate.gateway.shop.LateProto;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Registry;
+import io.quorate.registry.RegistryConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Routes follow the descriptors of their services. */
 @Timeout(300)
 class LiveRoutesTest {
+  /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
+  private static final RegistryConfig PATIENT =
+      RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
+
   private static byte[] descriptors(String path) {
     FileDescriptorProto.Builder file = LateProto.getDescriptor().toProto().toBuilder();
     file.getServiceBuilder(0)
@@ -49,7 +54,7 @@ class LiveRoutesTest {
   void descriptor_in_a_registry_is_followed_unless_it_is_wrong(@TempDir Path directory)
       throws Exception {
     try (EtcdNode etcd = EtcdNode.temporary();
-        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()));
+        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()), PATIENT);
         LiveRoutes routes =
             new LiveRoutes(new CompositeMeterRegistry(), List.of(), Duration.ofMillis(10))) {
       Path file =

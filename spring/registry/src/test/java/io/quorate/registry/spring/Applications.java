@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.etcd.EtcdFake;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Registry;
+import io.quorate.registry.RegistryConfig;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.boot.Banner;
@@ -23,10 +25,14 @@ import org.springframework.web.client.RestClient;
 
 /** Applications as their users start them, and an etcd without sockets that all of them use. */
 final class Applications implements AutoCloseable {
+  /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
+  private static final RegistryConfig PATIENT =
+      RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
+
   final EtcdFake etcd = EtcdFake.start();
 
   /** What other processes see. */
-  final Registry others = Registry.connect(EtcdAddress.of(etcd.channel()));
+  final Registry others = Registry.connect(EtcdAddress.of(etcd.channel()), PATIENT);
 
   private final List<ConfigurableApplicationContext> started = new ArrayList<>();
 

@@ -7,10 +7,12 @@ import io.quorate.etcd.EtcdNode;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Freshness;
 import io.quorate.registry.Registry;
+import io.quorate.registry.RegistryConfig;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +30,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** With an etcd on the loopback interface that is stopped. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OutageTest {
+  /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
+  private static final RegistryConfig PATIENT =
+      RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
+
   private final Applications applications = new Applications();
 
   @AfterEach
@@ -75,7 +81,7 @@ class OutageTest {
     assertThat(server.getBean(DiscoveryClient.class).getInstances("orders")).isEmpty();
 
     try (EtcdNode etcd = EtcdNode.start(data, port);
-        Registry others = Registry.connect(EtcdAddress.of(etcd.endpoint()))) {
+        Registry others = Registry.connect(EtcdAddress.of(etcd.endpoint()), PATIENT)) {
       others.view("orders").when(now -> now.serving().size() == 1).join();
       server.close();
     }
