@@ -91,6 +91,7 @@
     <agroal.version>3.2.1</agroal.version>
     <common-protos.version>2.81.0</common-protos.version>
     <errorprone.version>2.52.0</errorprone.version>
+    <flyway.version>11.14.1</flyway.version>
     <google-java-format.version>1.37.0</google-java-format.version>
     <grpc.version>1.85.1</grpc.version>
     <jboss-transaction-spi.version>8.0.0.Final</jboss-transaction-spi.version>
@@ -106,6 +107,7 @@
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
+    <liquibase.version>4.33.0</liquibase.version>
     <mariadb.version>4.0.0</mariadb.version>
     <micrometer.version>1.18.0</micrometer.version>
     <netty.version>4.2.21.Final</netty.version>
@@ -325,6 +327,16 @@
         <groupId>org.springframework</groupId>
         <artifactId>spring-jdbc</artifactId>
         <version>${spring.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.flywaydb</groupId>
+        <artifactId>flyway-database-postgresql</artifactId>
+        <version>${flyway.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.liquibase</groupId>
+        <artifactId>liquibase-core</artifactId>
+        <version>${liquibase.version}</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>

@@ -15,6 +15,9 @@
     <module.name>io.quorate.core</module.name>
     <!-- All other modules wait for this one. -->
     <test.jvms>2</test.jvms>
+    <!-- The default names, for the copies of the SQL scripts that have no placeholders. -->
+    <prefix>tx_</prefix>
+    <table>tx_barrier</table>
   </properties>
 
   <dependencies>
@@ -48,4 +51,37 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sql-with-default-names</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/quorate/sql</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>src/main/resources/io/quorate/core/tx/log/jdbc</directory>
+                  <targetPath>log</targetPath>
+                  <filtering>true</filtering>
+                </resource>
+                <resource>
+                  <directory>src/main/resources/io/quorate/core/tx/barrier</directory>
+                  <targetPath>barrier</targetPath>
+                  <filtering>true</filtering>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

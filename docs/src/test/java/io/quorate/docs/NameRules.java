@@ -24,6 +24,9 @@ final class NameRules {
   private static final Map<String, String> FOREIGN =
       Map.of(
           "synchronous_standby_names", "a setting of PostgreSQL",
+          "transaction_timeout", "a setting of PostgreSQL",
+          "idle_transaction_timeout", "a setting of MariaDB",
+          "wait_timeout", "a setting of MariaDB",
           "mariadb-server-core", "a package of Debian",
           "lower_snake_case", "a way to write names",
           "error.type", "an attribute of OpenTelemetry's semantic conventions");

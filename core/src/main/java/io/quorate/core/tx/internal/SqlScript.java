@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -31,6 +33,26 @@ public final class SqlScript {
    * H2 with SQL-standard code), the row type that comes with a table (PostgreSQL).
    */
   private static final Set<String> NAME_TAKEN = Set.of("42P07", "42S01", "42710");
+
+  /** A statement that creates an object, or inserts the only row of a table. */
+  private static final Pattern CREATION =
+      Pattern.compile(
+          "(?:create (table|index) if not exists|(?:insert|merge)(?: ignore)? into) (\\w+)");
+
+  /**
+   * Whether a relation is in the schema in which it would be created, or is visible and could not
+   * be created there.
+   */
+  private static final String EXISTS_IN_POSTGRESQL =
+      """
+      select 1 from pg_class c join pg_namespace n on n.oid = relnamespace
+      where relname = '%s' and (nspname = current_schema()
+        or (pg_table_is_visible(c.oid) and not has_schema_privilege(current_schema(), 'create')))
+      """;
+
+  private static final String EXISTS =
+      "select 1 from information_schema.%1$s where %2$s_schema = schema()"
+          + " and lower(%2$s_name) = '%3$s'";
 
   private final List<String> statements = new ArrayList<>();
 
@@ -77,14 +99,37 @@ public final class SqlScript {
   }
 
   /**
-   * Runs all statements. Two processes may do so at once: a clash over the same new table is tried
-   * again.
+   * Runs the statements whose objects are missing, so that a complete schema needs no DDL rights.
+   * Two processes may do so at once: a clash over the same new table is tried again.
    */
   public void run(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       for (String sql : statements) {
-        run(connection, statement, sql);
+        if (!isDone(connection, statement, sql)) {
+          run(connection, statement, sql);
+        }
       }
+    }
+  }
+
+  private static boolean isDone(Connection connection, Statement statement, String sql)
+      throws SQLException {
+    Matcher creation = CREATION.matcher(sql);
+    if (!creation.lookingAt()) {
+      return false;
+    }
+    String kind = creation.group(1);
+    String name = creation.group(2);
+    String query;
+    if (kind == null) {
+      query = "select 1 from " + name;
+    } else if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
+      query = EXISTS_IN_POSTGRESQL.formatted(name);
+    } else {
+      query = EXISTS.formatted(kind.equals("table") ? "tables" : "indexes", kind, name);
+    }
+    try (ResultSet row = statement.executeQuery(query)) {
+      return row.next();
     }
   }
 

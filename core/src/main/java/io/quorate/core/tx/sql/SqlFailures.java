@@ -114,6 +114,7 @@ public enum SqlFailures {
     boolean gone =
         state.startsWith("08")
             || state.startsWith("57P0")
+            || state.equals("25P03") // idle_in_transaction_session_timeout
             || state.equals(READ_ONLY)
             || state.startsWith("53")
             || H2_CONNECTION.contains(code)

@@ -17,9 +17,11 @@ create table if not exists ${table} (
   primary key (tx, branch)
 );
 
--- Checked first, because "create index if not exists" locks the table before it looks.
-do $$ begin if to_regclass('${table}_started') is null then
-  create index if not exists ${table}_started on ${table} (started); end if; end $$;
+-- Checked first, because "create index if not exists" locks the table before it looks. The block is
+-- in single quotes, because some script runners split a dollar-quoted one at its semicolons.
+do 'begin if not exists (select from pg_index join pg_class on oid = indexrelid
+    where indrelid = ''${table}''::regclass and relname = ''${table}_started'') then
+  create index if not exists ${table}_started on ${table} (started); end if; end';
 
 -- One row: transactions that began before mark have been forgotten, and are refused.
 create table if not exists ${table}_mark (

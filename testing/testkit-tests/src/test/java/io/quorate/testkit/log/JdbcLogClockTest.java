@@ -65,8 +65,7 @@ final class JdbcLogClockTest {
   }
 
   /**
-   * The clock starts at its ceiling, so the first call begins a raise in the background. Later
-   * callers share a raise that is in flight, and would never reach a fault that is set after it.
+   * Callers share a raise that is in flight, and would never reach a fault that is set after it.
    */
   private Instant nowWithNoRaiseInFlight() {
     Instant start = log.now();
@@ -85,6 +84,7 @@ final class JdbcLogClockTest {
           await(mayCommit);
           commit.run();
         });
+    nanos.addAndGet(CEILING.minus(RETRY).toNanos()); // Close to the ceiling: a raise begins early.
     Instant before = log.now();
     try {
       await(committing);

@@ -118,12 +118,12 @@ final class JdbcPurgeTest {
       home.faults(slow)
           .onStatement(
               (connection, sql) -> {
-                if (sql.startsWith("delete from tx_log")) {
+                if (sql.matches("delete from \\S*tx_log .*")) {
                   Thread unused = Thread.ofVirtual().start(overtaking);
                   while (!overtaking.isDone() && lockWaiters(home) == 0) {
                     LockSupport.parkNanos(100_000);
                   }
-                } else if (sql.startsWith("delete from tx_head")) {
+                } else if (sql.matches("delete from \\S*tx_head .*")) {
                   assertThat(log.read(again)).as("a reader sees all or nothing").hasSize(2);
                 }
               });
@@ -131,6 +131,32 @@ final class JdbcPurgeTest {
       overtaking.get(60, SECONDS);
       assertThat(log.read(again)).containsExactly(begin(again));
       assertThat(log.head(again)).isPresent();
+    }
+  }
+
+  @Test
+  void a_batch_that_exceeds_the_statement_timeout_is_halved_until_it_fits() throws Exception {
+    try (JdbcHome home =
+            JdbcDatabases.POSTGRESQL.home(
+                b -> b.tablePrefix("slow_").retention(RETENTION).purgeEvery(Duration.ofMillis(1)));
+        JdbcTransactionLog log = home.open()) {
+      JdbcDatabases.run(
+          home,
+          """
+          create function time_out() returns trigger language plpgsql as $$ begin
+            if (select count(*) from deleted) > 40 then raise query_canceled; end if;
+            return null;
+          end $$;
+          create trigger time_out after delete on slow_head referencing old table as deleted
+            execute function time_out();
+          insert into slow_head
+            select '%s', 'bulk-' || i, 0, 2, 0, 1, 1, 0, 0 from generate_series(1, 700) i
+          """
+              .formatted(home.shard()));
+
+      log.acquire("node-1", LEASE);
+
+      await(() -> number(home, "select count(*) from slow_head") == 0);
     }
   }
 

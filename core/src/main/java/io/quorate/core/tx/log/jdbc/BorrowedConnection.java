@@ -3,7 +3,6 @@ package io.quorate.core.tx.log.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
-import java.time.Duration;
 
 /** A connection from the data source, given back as it was found. */
 final class BorrowedConnection implements AutoCloseable {
@@ -29,11 +28,11 @@ final class BorrowedConnection implements AutoCloseable {
     this.networkTimeoutMillis = networkTimeoutMillis;
   }
 
-  static BorrowedConnection of(Connection connection, Use use, LogTables tables, Duration ioTimeout)
+  static BorrowedConnection of(Connection connection, Use use, LogTables tables, long timeoutMillis)
       throws SQLException {
     try {
       boolean autoCommit = connection.getAutoCommit();
-      int networkTimeoutMillis = limitWaiting(connection, Math.toIntExact(ioTimeout.toMillis()));
+      int networkTimeoutMillis = limitWaiting(connection, Math.toIntExact(timeoutMillis));
       int isolation = Connection.TRANSACTION_READ_COMMITTED;
       if (use == Use.TRANSACTIONS && !tables.setsIsolation()) {
         isolation = connection.getTransactionIsolation();

@@ -19,6 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Borrows connections, retries while the database is unavailable, and keeps callers' interrupts
@@ -34,6 +36,8 @@ final class Database implements AutoCloseable {
     T on(Connection connection) throws SQLException;
   }
 
+  private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
+
   private static final Retry RETRY =
       Retry.exponential(Duration.ofMillis(10), Duration.ofSeconds(1));
 
@@ -44,6 +48,7 @@ final class Database implements AutoCloseable {
 
   private final JdbcLogConfig config;
   private final LogTables tables;
+  private final SessionTimeouts timeouts;
   private final String lockEpoch;
   private final PoolWait pool;
   private final ExecutorService threads =
@@ -67,9 +72,10 @@ final class Database implements AutoCloseable {
 
   private volatile long failedNanos;
 
-  Database(JdbcLogConfig config, TableNames names, LogTables tables) {
+  Database(JdbcLogConfig config, TableNames names, LogTables tables, SessionTimeouts timeouts) {
     this.config = config;
     this.tables = tables;
+    this.timeouts = timeouts;
     this.pool = new PoolWait(config);
     this.lockEpoch = "select number from " + names.epoch() + " where shard = ? for update";
   }
@@ -158,8 +164,7 @@ final class Database implements AutoCloseable {
   }
 
   BorrowedConnection borrow(BorrowedConnection.Use use) throws SQLException {
-    BorrowedConnection borrowed =
-        BorrowedConnection.of(pool.connection(), use, tables, config.ioTimeout());
+    BorrowedConnection borrowed = connect(use);
     try {
       settle(borrowed.connection());
       return borrowed;
@@ -169,6 +174,31 @@ final class Database implements AutoCloseable {
       }
       borrowed.close();
       throw e;
+    }
+  }
+
+  private BorrowedConnection connect(BorrowedConnection.Use use) throws SQLException {
+    return BorrowedConnection.of(pool.connection(), use, tables, timeouts.networkMillis());
+  }
+
+  /** As {@link #transact}, for work that must not wait for the locks of a lost instance. */
+  <T> T takeOver(String what, Work<T> work) {
+    return onOwnThread(
+        () -> {
+          terminateSilentSessions();
+          return patiently(what, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work)));
+        });
+  }
+
+  private void terminateSilentSessions() {
+    try (BorrowedConnection borrowed = connect(BorrowedConnection.Use.STATEMENTS)) {
+      int sessions = tables.terminateSilentSessions(borrowed.connection());
+      if (sessions > 0) {
+        LOG.warn("silent sessions terminated: shard={} sessions={}", config.shard(), sessions);
+      }
+    } catch (SQLException failure) {
+      // The work that follows reports a database that is unavailable, or a lock that stays.
+      LOG.debug("could not look for silent sessions: shard={}", config.shard(), failure);
     }
   }
 
@@ -188,6 +218,9 @@ final class Database implements AutoCloseable {
     long seen = unanswered.get();
     if (settled.get() >= seen) {
       return;
+    }
+    if (!connection.getAutoCommit()) {
+      tables.durably(connection);
     }
     try (PreparedStatement lock = connection.prepareStatement(lockEpoch)) {
       lock.setString(1, config.shard());
@@ -244,8 +277,11 @@ final class Database implements AutoCloseable {
       try {
         return call.call();
       } catch (SQLException failure) {
-        long pause = pauseNanos(attempt, startNanos, failure);
         SqlFailures kind = SqlFailures.of(failure);
+        if (kind == SqlFailures.BLOCKED) {
+          terminateSilentSessions();
+        }
+        long pause = pauseNanos(attempt, startNanos, failure);
         if (pause < 0 || kind == SqlFailures.OTHER || failure instanceof PoolWait.Exhausted) {
           if (kind == SqlFailures.CONNECTION) {
             failedNanos = nanos();

@@ -40,7 +40,8 @@ import javax.sql.DataSource;
  * @param unavailableAfter how long operations on a failing database are retried before callers get
  *     an exception; 0 to 10 minutes; default 10 s
  * @param ioTimeout how long one answer of the database may take before its connection is closed,
- *     where the driver supports it; 100 ms to 10 minutes; default 30 s
+ *     where the driver supports it, and never longer than the lease; 100 ms to 10 minutes; default
+ *     30 s
  * @param ticker what the log's time runs by; default the machine's monotonic clock
  */
 public record JdbcLogConfig(

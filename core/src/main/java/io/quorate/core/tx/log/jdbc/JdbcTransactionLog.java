@@ -60,8 +60,14 @@ import org.slf4j.LoggerFactory;
  * and log them, so that other transactions continue. Tables of a newer release are refused ({@link
  * TableVersionException}).
  *
- * <p><b>Time.</b> {@link #now} starts from the database's clock and runs by the ticker. It stands
- * still while the database is unavailable for longer than two seconds.
+ * <p><b>Time.</b> {@link #now} starts from the database's clock, runs by the ticker, and is slewed
+ * towards the database's clock. The holder's time stands still while the database is unavailable
+ * for longer than two seconds.
+ *
+ * <p><b>Tables.</b> Their database and schema are resolved once, when the log is opened.
+ *
+ * <p><b>Liveness.</b> On PostgreSQL, an instance that freezes or loses its network in the middle of
+ * a transaction blocks the others for no longer than its lease.
  *
  * <p><b>Threads.</b> As {@link TransactionLog} demands. Connections are used by the log's own
  * threads only, so a caller's interrupt never breaks one.
@@ -76,6 +82,7 @@ public final class JdbcTransactionLog implements JoinableLog {
   private static final Duration CLOSE_MAX = Duration.ofSeconds(12);
 
   private final JdbcLogConfig config;
+  private final SessionTimeouts timeouts;
   private final Database database;
 
   private final HeadQueries queries;
@@ -89,15 +96,16 @@ public final class JdbcTransactionLog implements JoinableLog {
   private final Set<Epoch> acquired = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private JdbcTransactionLog(JdbcLogConfig config, JdbcDialect dialect) {
+  private JdbcTransactionLog(JdbcLogConfig config, JdbcDialect dialect, TableNames names) {
     this.config = config;
-    this.names = new TableNames(config.tablePrefix());
-    LogTables tables = LogTables.of(dialect, config.shard(), names);
-    this.database = new Database(config, names, tables);
+    this.names = names;
+    this.timeouts = new SessionTimeouts(config);
+    LogTables tables = LogTables.of(dialect, config.shard(), names, timeouts);
+    this.database = new Database(config, names, tables, timeouts);
     this.queries = new HeadQueries(config.shard(), names);
     this.clock = new LogClock(config, dialect, names);
     this.leases = new Leases(config, clock, names);
-    this.joinedBegin = new JoinedBegin(dialect, config.shard(), names);
+    this.joinedBegin = new JoinedBegin(dialect, config.shard(), names, timeouts);
     this.queue = new AppendQueue(config);
     this.writer =
         new BatchWriter(
@@ -114,25 +122,23 @@ public final class JdbcTransactionLog implements JoinableLog {
    */
   public static JdbcTransactionLog open(JdbcLogConfig config) {
     JdbcDialect dialect;
+    TableNames names;
     try (Connection connection = config.dataSource().getConnection()) {
       dialect = JdbcDialect.of(connection);
       if (config.createTables()) {
         createTables(connection, dialect, config.tablePrefix());
       }
+      names = resolveTables(connection, dialect, config);
     } catch (SQLException failure) {
       throw new LogUnavailableException(
           "shard " + config.shard() + " was not opened: " + failure.getMessage(), failure);
     }
-    JdbcTransactionLog log = new JdbcTransactionLog(config, dialect);
+    JdbcTransactionLog log = new JdbcTransactionLog(config, dialect, names);
     try {
-      log.clock.startFrom(log.database.query("opening", log::prepare));
-      Instant unused = log.now(); // makes the first ceiling durable
+      log.clock.open(log.database.query("opening", log::prepare));
     } catch (LogUnavailableException away) {
       log.database.close();
-      throw new LogUnavailableException(
-          "shard %s was not opened; if its tables are missing, run createTables: %s"
-              .formatted(config.shard(), away.getMessage()),
-          away);
+      throw notOpened(config, away);
     } catch (RuntimeException | Error e) {
       log.database.close();
       throw e;
@@ -142,10 +148,31 @@ public final class JdbcTransactionLog implements JoinableLog {
     return log;
   }
 
+  private static TableNames resolveTables(
+      Connection connection, JdbcDialect dialect, JdbcLogConfig config) {
+    try {
+      TableNames names = TableNames.resolve(connection, dialect, config.tablePrefix());
+      if (!connection.getAutoCommit()) {
+        connection.rollback();
+      }
+      return names;
+    } catch (SQLException failure) {
+      throw notOpened(config, failure);
+    }
+  }
+
+  private static LogUnavailableException notOpened(JdbcLogConfig config, Exception cause) {
+    return new LogUnavailableException(
+        "shard %s was not opened; if its tables are missing, run createTables: %s"
+            .formatted(config.shard(), cause.getMessage()),
+        cause);
+  }
+
   /**
    * Creates the tables that are missing; changes none that exist, and locks none that a writer
-   * would wait for (PostgreSQL). Safe to run by several processes at once. The statements are in
-   * {@code postgresql.sql} and {@code h2.sql} beside this class.
+   * would wait for (PostgreSQL). Needs no DDL rights if nothing is missing. Safe to run by several
+   * processes at once. The statements are in {@code postgresql.sql} and {@code h2.sql} beside this
+   * class.
    *
    * @param tablePrefix see {@link JdbcLogConfig#tablePrefix()}
    * @throws TableVersionException when a newer release wrote the tables; nothing was changed
@@ -168,7 +195,7 @@ public final class JdbcTransactionLog implements JoinableLog {
     }
   }
 
-  private Instant prepare(Connection connection) throws SQLException {
+  private LogClock.Reading prepare(Connection connection) throws SQLException {
     boolean exists = leases.exists(connection);
     TableVersion.require(connection, names);
     if (!exists) {
@@ -191,19 +218,35 @@ public final class JdbcTransactionLog implements JoinableLog {
       throw new IllegalArgumentException("lease: " + lease + " (expected: > 0)");
     }
     Duration length = lease.compareTo(LEASE_MAX) < 0 ? lease : LEASE_MAX;
-    Leases.Acquired answer =
+    timeouts.follow(length);
+    Leases.Status status =
         database.transact(
-            "acquire",
-            connection -> {
-              TableVersion.require(connection, names);
-              return leases.acquire(connection, asking.owner(), length);
-            });
-    Epoch epoch = answer.orThrow("the log of shard " + config.shard());
-    clock.startFrom(answer.time());
+            "acquire", versioned(connection -> leases.inspect(connection, asking.owner())));
+    if (status instanceof Leases.Free free) {
+      Database.Work<Leases.Status> take =
+          versioned(connection -> leases.acquire(connection, asking.owner(), length));
+      status =
+          free.wasReleased()
+              ? database.transact("acquire", take)
+              : database.takeOver("acquire", take);
+    }
+    if (status instanceof Leases.Held(String holder, Duration remaining)) {
+      throw new EpochHeldException("the log of shard " + config.shard(), holder, remaining);
+    }
+    Leases.Acquired taken = (Leases.Acquired) status;
+    clock.hold(taken.time());
     queue.forgetHeads();
-    acquired.add(epoch);
-    LOG.info("epoch acquired: shard={} epoch={} lease={}", config.shard(), epoch, length);
-    return epoch;
+    acquired.add(taken.epoch());
+    Instant unused = clock.now(database::update); // Raises the ceiling before any caller needs it.
+    LOG.info("epoch acquired: shard={} epoch={} lease={}", config.shard(), taken.epoch(), length);
+    return taken.epoch();
+  }
+
+  private <T> Database.Work<T> versioned(Database.Work<T> work) {
+    return connection -> {
+      TableVersion.require(connection, names);
+      return work.on(connection);
+    };
   }
 
   @Override
@@ -222,12 +265,14 @@ public final class JdbcTransactionLog implements JoinableLog {
   }
 
   private void giveUp(Epoch epoch) {
+    boolean isLatest = epoch.number() == latestAcquired();
     acquired.remove(epoch);
+    Instant lastTime = isLatest ? clock.release() : Instant.MAX;
     try {
       database.transact(
           "release",
           connection -> {
-            leases.release(connection, epoch);
+            leases.release(connection, epoch, lastTime);
             return true;
           });
     } catch (LogUnavailableException away) {
@@ -407,8 +452,12 @@ public final class JdbcTransactionLog implements JoinableLog {
     return database.transact("purge", connection -> queries.purge(connection, before, limit));
   }
 
+  private long latestAcquired() {
+    return acquired.stream().mapToLong(Epoch::number).max().orElse(Epoch.NONE.number());
+  }
+
   private int purgeAsHolder(int limit) {
-    long mine = acquired.stream().mapToLong(Epoch::number).max().orElse(Epoch.NONE.number());
+    long mine = latestAcquired();
     if (mine == Epoch.NONE.number()) {
       return 0;
     }

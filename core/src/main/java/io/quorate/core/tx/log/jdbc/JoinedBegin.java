@@ -15,12 +15,16 @@ import org.jspecify.annotations.Nullable;
 /** Writes a BEGIN into a transaction of the application. */
 final class JoinedBegin {
   private final String shard;
+  private final JdbcDialect dialect;
+  private final SessionTimeouts timeouts;
   private final String insertHead;
   private final String insertRecord;
   private final String holdEpoch;
 
-  JoinedBegin(JdbcDialect dialect, String shard, TableNames names) {
+  JoinedBegin(JdbcDialect dialect, String shard, TableNames names, SessionTimeouts timeouts) {
     this.shard = shard;
+    this.dialect = dialect;
+    this.timeouts = timeouts;
     String columns = " (shard, tx, seq, status, due, held, epoch, started, changed) ";
     insertHead =
         switch (dialect) {
@@ -41,8 +45,8 @@ final class JoinedBegin {
     // at REPEATABLE READ a stronger lock fails if the lease was renewed since the snapshot.
     holdEpoch =
         dialect == JdbcDialect.POSTGRESQL
-            ? "select number, %s from %s where shard = ? for key share"
-                .formatted(PostgresTables.SYNCHRONOUS, names.epoch())
+            ? "select number, %s, %s from %s where shard = ? for key share"
+                .formatted(PostgresTables.IDLE_TIMEOUT, PostgresTables.SYNCHRONOUS, names.epoch())
             : "select number from " + names.epoch() + " where shard = ? for update";
   }
 
@@ -72,7 +76,11 @@ final class JoinedBegin {
    */
   boolean holds(Connection connection, Epoch epoch) throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(holdEpoch)) {
-      select.setString(1, shard);
+      int next = 1;
+      if (dialect == JdbcDialect.POSTGRESQL) {
+        select.setString(next++, Long.toString(timeouts.idleMillis()));
+      }
+      select.setString(next, shard);
       try (ResultSet row = select.executeQuery()) {
         return row.next()
             && row.getLong(1) == epoch.number()

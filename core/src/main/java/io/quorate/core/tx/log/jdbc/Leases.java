@@ -2,7 +2,6 @@ package io.quorate.core.tx.log.jdbc;
 
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Epoch;
-import io.quorate.core.tx.log.EpochHeldException;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -10,8 +9,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +29,13 @@ final class Leases {
   private final Ticker ticker;
   private final LogClock clock;
   private final String create;
+  private final String read;
   private final String lock;
   private final String take;
   private final String extend;
   private final String giveUp;
   private final String newest;
-  private final ReentrantLock mutex = new ReentrantLock();
-  private @Nullable Sighting sighting;
+  private volatile @Nullable Sighting sighting;
 
   Leases(JdbcLogConfig config, LogClock clock, TableNames names) {
     this.shard = config.shard();
@@ -50,10 +47,8 @@ final class Leases {
             + table
             + " (shard, number, owner, lease, expires, renewals, clock)"
             + " values (?, 0, '', 0, 0, 0, 0)";
-    lock =
-        "select number, owner, lease, expires, renewals from "
-            + table
-            + " where shard = ? for update";
+    read = "select number, owner, lease, expires, renewals from " + table + " where shard = ?";
+    lock = read + " for update";
     take =
         "update "
             + table
@@ -62,7 +57,11 @@ final class Leases {
         "update "
             + table
             + " set expires = ? + lease, renewals = renewals + 1 where shard = ? and number = ?";
-    giveUp = "update " + table + " set owner = '', expires = 0 where shard = ? and number = ?";
+    giveUp =
+        "update "
+            + table
+            + " set owner = '', expires = 0, clock = least(clock, ?) where shard = ? and number ="
+            + " ?";
     newest = "select number from " + table + " where shard = ?";
   }
 
@@ -83,24 +82,41 @@ final class Leases {
     }
   }
 
+  /** The state of the lease for an instance that asks for it. */
+  sealed interface Status {}
+
+  /** Another owner has it. */
+  record Held(String holder, Duration remaining) implements Status {}
+
   /**
-   * The new epoch, or who holds it.
+   * It may be taken.
    *
-   * @param time what the log's clock must not be behind from now on
+   * @param newest the number of the last epoch
+   * @param wasReleased whether its holder has given it up, and so has left no session behind
    */
-  record Acquired(Optional<Epoch> epoch, String holder, Duration remaining, Instant time) {
-    Epoch orThrow(String log) throws EpochHeldException {
-      if (epoch.isEmpty()) {
-        throw new EpochHeldException(log, holder, remaining);
-      }
-      return epoch.get();
-    }
+  record Free(long newest, boolean wasReleased, Instant databaseTime) implements Status {}
+
+  /** It was taken. */
+  record Acquired(Epoch epoch, LogClock.Reading time) implements Status {}
+
+  /** Reads the lease without a lock, so that a standby cannot block the holder. */
+  Status inspect(Connection connection, String owner) throws SQLException {
+    return status(connection, read, owner);
   }
 
-  /** One transaction. */
-  Acquired acquire(Connection connection, String owner, Duration lease) throws SQLException {
-    mutex.lock();
-    try (PreparedStatement select = connection.prepareStatement(lock)) {
+  /** Takes the lease if it is free, in one transaction. */
+  Status acquire(Connection connection, String owner, Duration lease) throws SQLException {
+    Status status = status(connection, lock, owner);
+    if (!(status instanceof Free free)) {
+      return status;
+    }
+    Epoch epoch = new Epoch(owner, free.newest() + 1);
+    take(connection, epoch, lease, free.databaseTime());
+    return new Acquired(epoch, clock.read(connection));
+  }
+
+  private Status status(Connection connection, String sql, String owner) throws SQLException {
+    try (PreparedStatement select = connection.prepareStatement(sql)) {
       select.setString(1, shard);
       try (ResultSet row = select.executeQuery()) {
         if (!row.next()) {
@@ -115,15 +131,11 @@ final class Leases {
           Instant expires = place.read("expires", row.getBigDecimal(4), Columns::instant);
           Duration remaining = remaining(number, row.getLong(5), length, now, expires);
           if (remaining.isPositive()) {
-            return new Acquired(Optional.empty(), holder, remaining, now);
+            return new Held(holder, remaining);
           }
         }
-        Epoch epoch = new Epoch(owner, number + 1);
-        take(connection, epoch, lease, now);
-        return new Acquired(Optional.of(epoch), owner, Duration.ZERO, clock.read(connection));
+        return new Free(number, holder.isEmpty(), now);
       }
-    } finally {
-      mutex.unlock();
     }
   }
 
@@ -167,10 +179,12 @@ final class Leases {
     }
   }
 
-  void release(Connection connection, Epoch epoch) throws SQLException {
+  /** Also lowers the clock's ceiling, so that the next holder need not wait for it to pass. */
+  void release(Connection connection, Epoch epoch, Instant lastTime) throws SQLException {
     try (PreparedStatement update = connection.prepareStatement(giveUp)) {
-      update.setString(1, shard);
-      update.setLong(2, epoch.number());
+      update.setBigDecimal(1, Columns.seconds(lastTime));
+      update.setString(2, shard);
+      update.setLong(3, epoch.number());
       update.executeUpdate();
     }
   }

@@ -1,9 +1,6 @@
 package io.quorate.core.tx.log.jdbc;
 
-import static java.util.Objects.requireNonNull;
-
 import io.quorate.core.time.Ticker;
-import io.quorate.core.tx.log.LogUnavailableException;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -21,12 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log's time: the database's at the start, and from there on what the ticker measures, so that
- * no jump of a wall clock moves it.
+ * The log's time. It starts from the database's clock and runs by the ticker, so that a jump of a
+ * wall clock does not move it. Whenever the database's time is read, it is slewed towards that by
+ * at most a tenth of the time since the last reading.
  *
- * <p>To keep it from going back over a restart, a ceiling is made durable before a time beyond the
- * old ceiling is given: {@code given <= ceiling} always, and the next start begins at {@code
- * max(database's time, ceiling)}. A crash so puts it ahead by at most {@link #AHEAD}.
+ * <p>To keep it from going back over a restart, the holder of the epoch makes a ceiling durable
+ * before it returns a time beyond the old ceiling. The next holder's time stands at that ceiling
+ * until its clock has caught up, at most {@link #AHEAD}; so restarts add up to no drift. Other
+ * instances write nothing, unless the database's clock is behind the log's: then they continue from
+ * the ceiling, and raise it too.
  *
  * <p>One thread at a time raises the ceiling, outside the lock. All callers wait for it no longer
  * than {@link #PATIENCE}; then time stands still at the old ceiling, so that an unavailable
@@ -35,6 +35,17 @@ import org.slf4j.LoggerFactory;
 final class LogClock {
   private static final Logger LOG = LoggerFactory.getLogger(LogClock.class);
   private static final Duration AHEAD = Duration.ofSeconds(2);
+
+  /**
+   * How far the log's time may be ahead of the database's before that counts as set back. Also how
+   * far below the ceiling a clock then starts, and how far ahead a standby raises it.
+   */
+  private static final Duration SLACK = Duration.ofSeconds(1);
+
+  private static final int SLEW_DIVISOR = 10;
+
+  /** Bounds one correction, which would be a step after a long time without a reading. */
+  private static final long SLEW_NANOS_MAX = Duration.ofMillis(400).toNanos();
 
   /** A raise begins so long before it is needed: a busy pool then holds up no caller. */
   private static final Duration EARLY = Duration.ofMillis(500);
@@ -56,9 +67,11 @@ final class LogClock {
   private long startNanos;
   private Instant ceiling = Instant.MIN;
   private Instant given = Instant.MIN;
+  private boolean holds;
+  private boolean isAhead;
+  private long observedNanos;
   private long failedNanos;
   private boolean failing;
-  private @Nullable Throwable lastFailure;
   private @Nullable Raising raising;
 
   /**
@@ -68,6 +81,9 @@ final class LogClock {
    * @param over completed, normally, once it is done or has failed
    */
   private record Raising(Instant next, long sinceNanos, CompletableFuture<Void> over) {}
+
+  /** The database's time and the durable ceiling. */
+  record Reading(Instant database, Instant ceiling) {}
 
   /** Begins an update in a transaction of its own; the future ends when it is committed. */
   @FunctionalInterface
@@ -89,28 +105,59 @@ final class LogClock {
     this.raiseCeiling = "update " + names.epoch() + " set clock = ? where shard = ? and clock < ?";
   }
 
-  /** What the clock may start from: the database's time or the durable ceiling, the later one. */
-  Instant read(Connection connection) throws SQLException {
-    Instant database = databaseTime(connection);
+  Reading read(Connection connection) throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(readCeiling)) {
       select.setString(1, shard);
       try (ResultSet row = select.executeQuery()) {
-        return row.next()
-            ? later(
-                database,
-                new RowLocation(shard, "the row of the epoch")
-                    .read("clock", row.getBigDecimal(1), Columns::instant))
-            : database;
+        Instant durable =
+            row.next()
+                ? new RowLocation(shard, "the row of the epoch")
+                    .read("clock", row.getBigDecimal(1), Columns::instant)
+                : Instant.EPOCH;
+        return new Reading(databaseTime(connection), durable);
       }
     }
   }
 
-  /** Sets the clock, forward only. */
-  void startFrom(Instant read) {
+  /** Starts the clock of an instance that does not hold the epoch. */
+  void open(Reading reading) {
     lock.lock();
     try {
-      start = later(read, running());
-      startNanos = ticker.nanos();
+      catchUp(reading);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Continues the time of the previous holder; from now on no time is beyond the ceiling. */
+  void hold(Reading reading) {
+    lock.lock();
+    try {
+      catchUp(reading);
+      given = later(given, reading.ceiling());
+      holds = true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void catchUp(Reading reading) {
+    ceiling = reading.ceiling();
+    boolean wasSetBack = ceiling.isAfter(reading.database().plus(AHEAD).plus(SLACK));
+    start = later(running(), wasSetBack ? ceiling.minus(SLACK) : reading.database());
+    startNanos = ticker.nanos();
+    observedNanos = startNanos;
+    given = later(given, wasSetBack ? ceiling : reading.database());
+    isAhead = start.isAfter(reading.database().plus(SLACK));
+  }
+
+  /** Ends {@link #hold}, and returns the time to which the durable ceiling may be lowered. */
+  Instant release() {
+    lock.lock();
+    try {
+      ceiling = give();
+      holds = false;
+      return ceiling;
     } finally {
       lock.unlock();
     }
@@ -121,7 +168,26 @@ final class LogClock {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(readNow)) {
       row.next();
-      return Columns.instant(row.getBigDecimal(1));
+      Instant database = Columns.instant(row.getBigDecimal(1));
+      slewTowards(database);
+      return database;
+    }
+  }
+
+  private void slewTowards(Instant database) {
+    lock.lock();
+    try {
+      if (start.equals(Instant.MIN)) {
+        return;
+      }
+      Instant running = running();
+      startNanos = ticker.nanos();
+      long most = Math.min(SLEW_NANOS_MAX, (startNanos - observedNanos) / SLEW_DIVISOR);
+      observedNanos = startNanos;
+      start = later(running.minusNanos(most), earlier(database, running.plusNanos(most)));
+      isAhead = start.isAfter(database.plus(SLACK));
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -130,7 +196,6 @@ final class LogClock {
    *
    * @param raise makes a new ceiling durable; while it fails or takes long, time stands still at
    *     the old one
-   * @throws LogUnavailableException when no ceiling was ever raised, so that there is no time yet
    */
   Instant now(Raise raise) {
     Raising current;
@@ -139,7 +204,7 @@ final class LogClock {
     lock.lock();
     try {
       now = known();
-      if (now.isPresent() && (failing || now.get().plus(EARLY).isBefore(ceiling))) {
+      if (now.isPresent() && (failing || !isBounded() || running().plus(EARLY).isBefore(ceiling))) {
         return now.get();
       }
       @Nullable Raising underWay = raising;
@@ -212,20 +277,14 @@ final class LogClock {
   }
 
   private void await(Raising current) {
-    boolean begun;
     boolean probing;
     lock.lock();
     try {
-      begun = !ceiling.equals(Instant.MIN);
       probing = failing;
     } finally {
       lock.unlock();
     }
     // join, unlike get, keeps an interrupt for later.
-    if (!begun) {
-      Void unused = current.over().join();
-      return;
-    }
     long leftNanos = current.sinceNanos() + PATIENCE.toNanos() - Database.nanos();
     if (!probing && leftNanos > 0) {
       Void unused =
@@ -246,7 +305,6 @@ final class LogClock {
       }
       failing = true;
       failedNanos = ticker.nanos();
-      lastFailure = failure;
     } finally {
       lock.unlock();
     }
@@ -254,19 +312,16 @@ final class LogClock {
 
   /** The time where it is known without a raise; empty where one is to be tried. */
   private Optional<Instant> known() {
-    boolean pausing =
-        failing && !ceiling.equals(Instant.MIN) && ticker.nanos() - failedNanos < RETRY_NANOS;
-    return pausing || !running().isAfter(ceiling) ? Optional.of(give()) : Optional.empty();
+    boolean pausing = failing && ticker.nanos() - failedNanos < RETRY_NANOS;
+    return pausing || !isBounded() || !running().isAfter(ceiling)
+        ? Optional.of(give())
+        : Optional.empty();
   }
 
   /** The time after a raise: as it runs, or the ceiling if that was not raised. */
   private Instant stood() {
     lock.lock();
     try {
-      if (ceiling.equals(Instant.MIN)) {
-        throw new LogUnavailableException(
-            "the log's time has not begun", requireNonNull(lastFailure));
-      }
       return give();
     } finally {
       lock.unlock();
@@ -274,13 +329,16 @@ final class LogClock {
   }
 
   private Instant give() {
-    Instant now = later(running(), given);
-    given = now.isAfter(ceiling) ? ceiling : now;
+    given = later(given, isBounded() ? earlier(running(), ceiling) : running());
     return given;
   }
 
+  private boolean isBounded() {
+    return holds || isAhead;
+  }
+
   private Instant next() {
-    return later(running(), given).plus(AHEAD);
+    return later(running().plus(holds ? AHEAD : SLACK), given);
   }
 
   private int update(Connection connection, BigDecimal next) throws SQLException {
@@ -294,6 +352,10 @@ final class LogClock {
 
   private Instant running() {
     return start.equals(Instant.MIN) ? start : start.plusNanos(ticker.nanos() - startNanos);
+  }
+
+  private static Instant earlier(Instant a, Instant b) {
+    return a.isBefore(b) ? a : b;
   }
 
   private static Instant later(Instant a, Instant b) {

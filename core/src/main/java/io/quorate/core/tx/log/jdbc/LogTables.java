@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Set;
 
-/** How a batch is read and written in one dialect. Called by the writer's thread alone. */
+/** The statements of one dialect. Those of a batch are called by the writer's thread alone. */
 sealed interface LogTables permits PostgresTables, H2Tables {
 
   /**
@@ -34,8 +34,19 @@ sealed interface LogTables permits PostgresTables, H2Tables {
     return false;
   }
 
-  /** Begins a transaction whose COMMIT waits for the disk, whatever the default. */
+  /**
+   * Begins a transaction that has the {@link SessionTimeouts}, and whose COMMIT waits for the disk
+   * whatever the default.
+   */
   default void durably(Connection connection) throws SQLException {}
+
+  /**
+   * Terminates the sessions that hold a lock in the epoch table and have waited for their client
+   * for longer than the idle timeout; returns their number.
+   */
+  default int terminateSilentSessions(Connection connection) throws SQLException {
+    return 0;
+  }
 
   /** Refuses to read from a server that cannot write: it may lack the latest records. */
   default void requirePrimary(Connection connection) throws SQLException {}
@@ -43,9 +54,10 @@ sealed interface LogTables permits PostgresTables, H2Tables {
   /** Makes durable what is committed, where COMMIT does not. */
   default void force(Connection connection) throws SQLException {}
 
-  static LogTables of(JdbcDialect dialect, String shard, TableNames names) {
+  static LogTables of(
+      JdbcDialect dialect, String shard, TableNames names, SessionTimeouts timeouts) {
     return switch (dialect) {
-      case POSTGRESQL -> new PostgresTables(shard, names);
+      case POSTGRESQL -> new PostgresTables(shard, names, timeouts);
       case H2 -> new H2Tables(shard, names);
     };
   }

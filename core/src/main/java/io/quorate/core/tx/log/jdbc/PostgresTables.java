@@ -34,6 +34,25 @@ final class PostgresTables implements LogTables {
         then set_config('synchronous_commit', 'on', true) else '' end\
       """;
 
+  /** Takes the milliseconds as its parameter. */
+  static final String IDLE_TIMEOUT = "set_config('idle_in_transaction_session_timeout', ?, true)";
+
+  /**
+   * The idle timeout misses a session that has received half a statement or cannot send its result,
+   * and one of an older release. A role may terminate its own sessions. The last condition spares a
+   * session that has locked the row of another shard, whose lease may be longer.
+   */
+  private static final String TERMINATE_SILENT =
+      """
+      select count(pg_terminate_backend(pid)) from pg_stat_activity
+      where datname = current_database() and usename = session_user and wait_event_type = 'Client'
+        and state_change < clock_timestamp() - ? * interval '1 millisecond'
+        and pid in (
+          select pid from pg_locks
+          where relation = ?::regclass and mode in ('RowShareLock', 'RowExclusiveLock'))
+        and not exists (select from %s where shard <> ? and xmax = backend_xid)
+      """;
+
   /** For one transaction: behind a pooler, what is set for a session reaches other clients. */
   private static final String READ_COMMITTED = "set transaction isolation level read committed;";
 
@@ -49,26 +68,31 @@ final class PostgresTables implements LogTables {
   private static final int HEAD = 1;
 
   private final String shard;
+  private final String epochTable;
+  private final SessionTimeouts timeouts;
   private final String begin;
   private final String write;
 
   /** Whether the writer's session has the settings, so that its batches need not repeat them. */
   private boolean isSessionSet;
 
-  PostgresTables(String shard, TableNames names) {
+  PostgresTables(String shard, TableNames names, SessionTimeouts timeouts) {
     this.shard = shard;
+    this.epochTable = names.epoch();
+    this.timeouts = timeouts;
     // Settings come with the first row, at no round trip: they count from the next statement on.
     this.begin =
         """
         with newest as (select number from %s where shard = ? for share)
-        select 0 as what, set_config('lock_timeout', '%s', true) || %s as name,
+        select 0 as what, set_config('lock_timeout', '%s', true) || %s || %s as name,
           number, 0 as status, null as holder from newest
         union all
         select 1, tx, seq, status, null from %s where shard = ? and tx = any(?::text[])
         union all
         select 2, name, 0, 0, tx from %s where shard = ? and name = any(?::text[])
         """
-            .formatted(names.epoch(), LOCK_TIMEOUT, SYNCHRONOUS, names.head(), names.lock());
+            .formatted(
+                names.epoch(), LOCK_TIMEOUT, IDLE_TIMEOUT, SYNCHRONOUS, names.head(), names.lock());
     this.write =
         """
         with written as (
@@ -132,8 +156,25 @@ final class PostgresTables implements LogTables {
 
   @Override
   public void durably(Connection connection) throws SQLException {
+    String timeoutsOfTransaction =
+        "set local idle_in_transaction_session_timeout = %s; set local lock_timeout = %s;"
+            .formatted(timeouts.idleMillis(), timeouts.lockMillis());
     try (Statement statement = connection.createStatement()) {
-      statement.execute(READ_COMMITTED + "select " + SYNCHRONOUS);
+      statement.execute(READ_COMMITTED + timeoutsOfTransaction + "select " + SYNCHRONOUS);
+    }
+  }
+
+  @Override
+  public int terminateSilentSessions(Connection connection) throws SQLException {
+    try (PreparedStatement terminate =
+        connection.prepareStatement(TERMINATE_SILENT.formatted(epochTable))) {
+      terminate.setLong(1, timeouts.idleMillis());
+      terminate.setString(2, epochTable);
+      terminate.setString(3, shard);
+      try (ResultSet row = terminate.executeQuery()) {
+        row.next();
+        return row.getInt(1);
+      }
     }
   }
 
@@ -168,10 +209,11 @@ final class PostgresTables implements LogTables {
     try (PreparedStatement select =
         connection.prepareStatement(isSessionSet ? begin : READ_COMMITTED + PLANS + begin)) {
       select.setString(1, shard);
-      select.setString(2, shard);
-      select.setArray(3, connection.createArrayOf("text", LogTables.ids(transactions)));
-      select.setString(4, shard);
-      select.setArray(5, connection.createArrayOf("text", LogTables.escaped(locks)));
+      select.setString(2, Long.toString(timeouts.idleMillis()));
+      select.setString(3, shard);
+      select.setArray(4, connection.createArrayOf("text", LogTables.ids(transactions)));
+      select.setString(5, shard);
+      select.setArray(6, connection.createArrayOf("text", LogTables.escaped(locks)));
       try (ResultSet row = rowsOf(select)) {
         while (row.next()) {
           switch (row.getInt(1)) {

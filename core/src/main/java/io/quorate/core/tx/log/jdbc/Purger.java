@@ -12,13 +12,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Forgets ended transactions from time to time, on a thread of its own. A turn is one database
  * transaction that forgets at most {@value #TURN_MAX}; after a full one the next follows soon, but
- * not before three times as long as it took, so that a backlog is worked off beside the appends.
+ * not before three times as long as it took, so that a backlog is worked off beside the appends. A
+ * turn that fails, by a statement timeout for example, is repeated with half the batch size.
  */
 final class Purger implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(Purger.class);
 
   /** How many transactions one turn forgets. */
   static final int TURN_MAX = 500;
+
+  /** After so many full turns in a row, a reduced batch size is doubled. */
+  private static final int GROW_AFTER = 16;
 
   private static final long PAUSE_LEAST_NANOS = Duration.ofMillis(10).toNanos();
 
@@ -30,6 +34,8 @@ final class Purger implements Runnable {
   private @Nullable Thread thread;
   private boolean closing;
   private boolean failing;
+  private int batchSize = TURN_MAX;
+  private int fullTurns;
 
   /**
    * @param forget forgets at most so many and says how many it found
@@ -93,21 +99,32 @@ final class Purger implements Runnable {
     }
   }
 
-  /** Says how long to pause after it. */
+  private void report(LogUnavailableException away) {
+    if (!failing) {
+      LOG.warn("purge of ended transactions failed: shard={} cause={}", shard, away.toString());
+    }
+    failing = true;
+  }
+
+  /** Returns the delay before the next turn. */
   private long turn() {
     long startNanos = Database.nanos();
     try {
-      int gone = forget.applyAsInt(TURN_MAX);
+      int gone = forget.applyAsInt(batchSize);
       failing = false;
-      if (gone < TURN_MAX) {
+      if (gone < batchSize) {
         return everyNanos;
       }
-    } catch (LogUnavailableException away) {
-      if (!failing) {
-        LOG.warn("purge of ended transactions failed: shard={} cause={}", shard, away.toString());
+      if (++fullTurns % GROW_AFTER == 0) {
+        batchSize = Math.min(TURN_MAX, 2 * batchSize);
       }
-      failing = true;
-      return everyNanos;
+    } catch (LogUnavailableException away) {
+      fullTurns = 0;
+      if (batchSize == 1) {
+        report(away);
+        return everyNanos;
+      }
+      batchSize /= 2;
     } catch (RuntimeException broken) {
       LOG.error("purge of ended transactions failed: shard={}", shard, broken);
       return everyNanos;

@@ -34,15 +34,19 @@ create table if not exists ${prefix}head (
   primary key (shard, tx)
 );
 
--- Checked first, because "create index if not exists" locks the table before it looks.
-do $$ begin if to_regclass('${prefix}head_due') is null then
-  create index if not exists ${prefix}head_due on ${prefix}head (shard, due, tx) where status = 0; end if; end $$;
+-- Checked first, because "create index if not exists" locks the table before it looks. The block is
+-- in single quotes, because some script runners split a dollar-quoted one at its semicolons.
+do 'begin if not exists (select from pg_index join pg_class on oid = indexrelid
+    where indrelid = ''${prefix}head''::regclass and relname = ''${prefix}head_due'') then
+  create index if not exists ${prefix}head_due on ${prefix}head (shard, due, tx) where status = 0; end if; end';
 
-do $$ begin if to_regclass('${prefix}head_live') is null then
-  create index if not exists ${prefix}head_live on ${prefix}head (shard, tx) where status <> 2; end if; end $$;
+do 'begin if not exists (select from pg_index join pg_class on oid = indexrelid
+    where indrelid = ''${prefix}head''::regclass and relname = ''${prefix}head_live'') then
+  create index if not exists ${prefix}head_live on ${prefix}head (shard, tx) where status <> 2; end if; end';
 
-do $$ begin if to_regclass('${prefix}head_ended') is null then
-  create index if not exists ${prefix}head_ended on ${prefix}head (shard, changed) where status = 2; end if; end $$;
+do 'begin if not exists (select from pg_index join pg_class on oid = indexrelid
+    where indrelid = ''${prefix}head''::regclass and relname = ''${prefix}head_ended'') then
+  create index if not exists ${prefix}head_ended on ${prefix}head (shard, changed) where status = 2; end if; end';
 
 -- The records. kind: 0 begin, 1 step, 2 decide, 3 park, 4 resolve, 5 end. locks: one name a line.
 create table if not exists ${prefix}log (
@@ -66,8 +70,9 @@ create table if not exists ${prefix}lock (
   primary key (shard, name)
 );
 
-do $$ begin if to_regclass('${prefix}lock_tx') is null then
-  create index if not exists ${prefix}lock_tx on ${prefix}lock (shard, tx); end if; end $$;
+do 'begin if not exists (select from pg_index join pg_class on oid = indexrelid
+    where indrelid = ''${prefix}lock''::regclass and relname = ''${prefix}lock_tx'') then
+  create index if not exists ${prefix}lock_tx on ${prefix}lock (shard, tx); end if; end';
 
 -- One row: the version of these tables. Every change of them raises it, and a release that does not
 -- know the version refuses them. Created last, so that if it exists, all tables do.

@@ -1,0 +1,92 @@
+package io.quorate.testkit.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The log's time stays with the database's. */
+final class JdbcLogDriftTest {
+  private static final Duration LEASE = Duration.ofHours(1);
+
+  /** The most that a holder's ceiling is ahead. */
+  private static final Duration CEILING = Duration.ofSeconds(2);
+
+  @ParameterizedTest
+  @EnumSource
+  void openings_takeovers_and_restarts_do_not_add_up(JdbcDatabases database) throws Exception {
+    List<JdbcTransactionLog> logs = new ArrayList<>();
+    try (JdbcHome home = database.home()) {
+      for (int i = 0; i < 8; i++) {
+        logs.add(home.open());
+        assertThat(logs.getLast().now()).isBefore(Instant.now().plus(CEILING));
+        logs.getLast().acquire("same-owner", LEASE);
+        assertThat(logs.getLast().now()).isBefore(Instant.now().plus(CEILING));
+      }
+      logs.forEach(JdbcTransactionLog::close);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void after_a_clean_handover_the_time_is_the_databases(JdbcDatabases database) throws Exception {
+    try (JdbcHome home = database.home()) {
+      Instant last;
+      try (JdbcTransactionLog log = home.open()) {
+        log.acquire("first", LEASE);
+        last = log.now();
+      }
+
+      try (JdbcTransactionLog log = home.open()) {
+        log.acquire("second", LEASE);
+        assertThat(log.now()).isBetween(last, Instant.now().plusMillis(1));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-20, 20})
+  void an_offset_is_slewed_away_without_a_step_back(int seconds) throws Exception {
+    try (JdbcHome home = JdbcDatabases.POSTGRESQL.home();
+        JdbcTransactionLog log = home.open()) {
+      Epoch epoch = log.acquire("first", LEASE);
+      home.jumpWallClock(Duration.ofSeconds(seconds));
+      Duration step = Duration.ofSeconds(4);
+      Duration shift = Duration.ofSeconds(seconds);
+
+      for (int renewal = 0; renewal < 60; renewal++) {
+        Instant before = log.now();
+        home.advance(step);
+        shift = shift.plus(step);
+        log.renew(epoch);
+        assertThat(log.now()).isAfterOrEqualTo(before);
+      }
+
+      Instant earliest = Instant.now().plus(shift).minusSeconds(10);
+      assertThat(log.now()).isBetween(earliest, Instant.now().plus(shift).plusSeconds(1));
+    }
+  }
+
+  @Test
+  void standbys_add_nothing_to_a_time_that_is_ahead_already() throws Exception {
+    try (JdbcHome home = JdbcDatabases.POSTGRESQL.home();
+        JdbcTransactionLog holder = home.open()) {
+      holder.acquire("first", LEASE);
+      home.jumpWallClock(Duration.ofHours(-1));
+
+      for (int i = 0; i < 6; i++) {
+        try (JdbcTransactionLog standby = home.open()) {
+          assertThat(standby.now()).isBefore(Instant.now().plus(CEILING));
+        }
+      }
+    }
+  }
+}

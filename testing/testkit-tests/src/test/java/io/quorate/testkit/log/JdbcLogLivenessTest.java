@@ -1,0 +1,184 @@
+package io.quorate.testkit.log;
+
+import static io.quorate.testkit.log.JdbcDatabases.number;
+import static io.quorate.testkit.log.TestRecords.begin;
+import static io.quorate.testkit.log.TestRecords.due;
+import static io.quorate.testkit.log.TestRecords.tx;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.log.EpochHeldException;
+import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An instance that goes silent in the middle of a transaction blocks no other for long. */
+@Timeout(300)
+final class JdbcLogLivenessTest {
+  private static final Duration LEASE = Duration.ofSeconds(1);
+
+  /** Tables of their own: the sessions that other tests hold on purpose must not be terminated. */
+  private static final String PREFIX = "liveness_";
+
+  private final JdbcHome home = new JdbcHome(JdbcHome.postgres(), log -> log.tablePrefix(PREFIX));
+  private final CountDownLatch silent = new CountDownLatch(1);
+  private final CompletableFuture<Void> testIsOver = new CompletableFuture<>();
+  private JdbcTransactionLog first;
+  private JdbcTransactionLog second;
+
+  @BeforeEach
+  void open() throws SQLException {
+    first = home.open();
+    second = home.open();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    testIsOver.complete(null);
+    first.close();
+    second.close();
+    home.close();
+  }
+
+  /** Runs work that never gets past a COMMIT with locks, and waits until it is there. */
+  private void freezeDuring(JdbcTransactionLog log, Callable<?> work) throws InterruptedException {
+    home.faults(log)
+        .onCommit(
+            (connection, commit) -> {
+              if (number(connection, "select count(txid_current_if_assigned())") > 0) {
+                silent.countDown();
+                testIsOver.join();
+              }
+              commit.run();
+            });
+    Thread.startVirtualThread(new FutureTask<>(work));
+    silent.await();
+  }
+
+  private static Epoch takeOver(JdbcTransactionLog log) {
+    while (true) {
+      try {
+        return log.acquire("second", LEASE);
+      } catch (EpochHeldException held) {
+        LockSupport.parkNanos(held.remaining().toNanos());
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"append", "renew", "release", "acquire"})
+  void a_holder_that_freezes_before_its_commit_is_replaced(String operation) throws Exception {
+    Epoch epoch = first.acquire("first", LEASE);
+    freezeDuring(
+        first,
+        () -> {
+          switch (operation) {
+            case "append" -> first.append(epoch, List.of(begin(tx("t"))));
+            case "renew" -> first.renew(epoch);
+            case "release" -> first.release(epoch);
+            default -> first.acquire("first", LEASE);
+          }
+          return null;
+        });
+
+    Epoch next = takeOver(second);
+
+    assertThat(next.number()).isEqualTo(epoch.number() + 1);
+    assertThat(second.read(tx("t"))).isEmpty();
+  }
+
+  @Test
+  void a_last_resource_that_never_commits_is_rolled_back_by_the_server() throws Exception {
+    Epoch epoch = first.acquire("first", LEASE);
+    try (Connection branch = home.connection()) {
+      branch.setAutoCommit(false);
+      long pid = number(branch, "select pg_backend_pid()");
+      first.append(branch, epoch, due(begin(tx("decision")), first.now()));
+
+      while (number(home, "select count(*) from pg_stat_activity where pid = " + pid) > 0) {
+        LockSupport.parkNanos(50_000_000);
+      }
+
+      assertThatThrownBy(branch::commit).isInstanceOf(SQLException.class);
+    }
+  }
+
+  /** Locks the row as an older release does: with no timeout of its own. */
+  private Connection silentSession(String lock) throws SQLException {
+    Connection session = home.connection();
+    session.setAutoCommit(false);
+    number(
+        session,
+        "select number from %sepoch where shard = '%s' %s".formatted(PREFIX, home.shard(), lock));
+    return session;
+  }
+
+  @Test
+  void a_silent_holder_without_an_idle_timeout_is_terminated() throws Exception {
+    Epoch epoch = first.acquire("first", LEASE);
+    try (Connection session = silentSession("for share")) {
+      assertThat(takeOver(second).number()).isGreaterThan(epoch.number());
+      assertThatThrownBy(session::commit).isInstanceOf(SQLException.class);
+    }
+  }
+
+  @Test
+  void a_silent_standby_is_terminated_and_the_applications_transactions_are_not() throws Exception {
+    Epoch epoch = first.acquire("first", LEASE);
+    try (Connection application = home.connection();
+        Connection session = silentSession("for update")) {
+      application.setAutoCommit(false);
+      second.append(application, due(begin(tx("enlisted")), second.now()));
+
+      first.renew(epoch);
+
+      assertThatThrownBy(session::commit).isInstanceOf(SQLException.class);
+      application.commit();
+    }
+    assertThat(first.read(tx("enlisted"))).hasSize(1);
+  }
+
+  @Test
+  void a_standby_locks_and_writes_nothing_while_the_lease_runs() throws Exception {
+    first.acquire("first", Duration.ofHours(1));
+    List<String> statements = new CopyOnWriteArrayList<>();
+    home.faults(second).onStatement((connection, sql) -> statements.add(sql));
+
+    assertThatThrownBy(() -> second.acquire("second", Duration.ofHours(1)))
+        .isInstanceOf(EpochHeldException.class);
+    home.advance(Duration.ofSeconds(10));
+    Instant unused = second.now();
+
+    assertThat(statements).isNotEmpty().noneMatch(sql -> sql.contains("update"));
+  }
+
+  @Test
+  void a_holder_waits_for_a_dead_connection_no_longer_than_its_lease() throws Exception {
+    Epoch epoch = first.acquire("first", Duration.ofSeconds(20));
+    List<Integer> timeouts = new CopyOnWriteArrayList<>();
+    home.faults(first)
+        .onStatement((connection, sql) -> timeouts.add(connection.getNetworkTimeout()));
+
+    first.append(epoch, List.of(begin(tx("t"))));
+    first.read(tx("t"));
+
+    assertThat(timeouts).containsOnly(20_000);
+  }
+}

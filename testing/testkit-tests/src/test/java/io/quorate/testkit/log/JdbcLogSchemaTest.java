@@ -1,0 +1,158 @@
+package io.quorate.testkit.log;
+
+import static io.quorate.testkit.log.TestRecords.begin;
+import static io.quorate.testkit.log.TestRecords.due;
+import static io.quorate.testkit.log.TestRecords.tx;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.barrier.Barrier;
+import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
+import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.harness.Postgres;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** Which tables the log uses, and which rights it needs. */
+final class JdbcLogSchemaTest {
+  private static final TxId ID = tx("order/1");
+
+  private static String newSchema() throws SQLException {
+    String schema = PostgresServer.uniqueName("schema_");
+    Postgres.shared().execute("create schema " + schema);
+    return schema;
+  }
+
+  private static PGSimpleDataSource on(String searchPath) {
+    PGSimpleDataSource source = PostgresServer.dataSource("schemas");
+    source.setCurrentSchema(searchPath);
+    return source;
+  }
+
+  private static void createTables(DataSource source) throws SQLException {
+    JdbcTransactionLog.createTables(source, "tx_");
+    try (Connection connection = source.getConnection()) {
+      Barrier.postgres("tx_barrier").createTable(connection);
+    }
+  }
+
+  private static JdbcTransactionLog open(DataSource source) {
+    return JdbcTransactionLog.open(JdbcLogConfig.builder(source).createTables(true).build());
+  }
+
+  /** The tables and indexes of a schema. */
+  static List<String> relations(String schema) throws SQLException {
+    String sql = "select relname from pg_class where relnamespace = '%s'::regnamespace order by 1";
+    List<String> names = new ArrayList<>();
+    try (Connection connection = on(schema).getConnection();
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(sql.formatted(schema))) {
+      while (row.next()) {
+        names.add(row.getString(1));
+      }
+    }
+    return names;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_start_goes_to_the_logs_tables_whatever_the_callers_schema(JdbcDatabases database)
+      throws Exception {
+    String tenant = PostgresServer.uniqueName("tenant_");
+    try (JdbcHome home = database.home();
+        JdbcTransactionLog log = home.open();
+        Connection request = home.connection();
+        Statement statement = request.createStatement()) {
+      statement.execute("create schema " + tenant);
+      statement.execute(
+          "create table %s.tx_head as select * from tx_head where false".formatted(tenant));
+      statement.execute(
+          database == JdbcDatabases.H2 ? "set schema " + tenant : "set search_path = " + tenant);
+      request.setAutoCommit(false);
+
+      log.append(request, due(begin(ID), log.now()));
+      assertThat(log.readWithin(request, ID)).hasSize(1);
+      request.commit();
+
+      assertThat(log.head(ID)).isPresent();
+    }
+  }
+
+  @Test
+  void a_start_on_another_database_with_the_same_tables_is_refused() throws Exception {
+    DataSource other = Postgres.shared().newDatabase();
+    createTables(other);
+    try (JdbcHome home = JdbcDatabases.POSTGRESQL.home();
+        JdbcTransactionLog log = home.open();
+        Connection request = other.getConnection()) {
+      request.setAutoCommit(false);
+
+      assertThatThrownBy(() -> log.append(request, due(begin(ID), log.now())))
+          .hasMessageContaining("cross-database");
+    }
+  }
+
+  @Test
+  void the_log_keeps_its_tables_when_the_search_path_of_its_pool_changes() throws Exception {
+    Postgres.shared().execute("create schema \"Odd \"\"name?\"");
+    PGSimpleDataSource source = on("\"Odd \"\"name?\"");
+    try (JdbcTransactionLog log = open(source)) {
+      source.setCurrentSchema(newSchema());
+
+      log.append(log.acquire("node-1", Duration.ofMinutes(1)), List.of(begin(ID)));
+
+      assertThat(log.read(ID)).hasSize(1);
+    }
+  }
+
+  @Test
+  void a_second_schema_gets_all_indexes_although_the_first_is_on_its_search_path()
+      throws Exception {
+    String first = newSchema();
+    String second = newSchema();
+    createTables(on(first));
+
+    createTables(on(second + "," + first));
+
+    assertThat(relations(second))
+        .isEqualTo(relations(first))
+        .contains("tx_head_due", "tx_barrier_started");
+  }
+
+  @Test
+  void complete_tables_need_no_ddl_rights() throws Exception {
+    String schema = newSchema();
+    String empty = newSchema();
+    String role = PostgresServer.uniqueName("role_");
+    createTables(on(schema));
+    Postgres.shared()
+        .execute(
+            """
+            create role %1$s login;
+            grant usage on schema %2$s, %3$s to %1$s;
+            grant select, insert, update, delete on all tables in schema %2$s to %1$s;
+            revoke insert on %2$s.tx_format from %1$s
+            """
+                .formatted(role, schema, empty));
+
+    for (String searchPath : List.of(schema, empty + "," + schema)) {
+      PGSimpleDataSource source = on(searchPath);
+      source.setUser(role);
+      createTables(source);
+      try (JdbcTransactionLog log = open(source)) {
+        assertThat(log.acquire("node-1", Duration.ofMinutes(1)).number()).isPositive();
+      }
+    }
+  }
+}
