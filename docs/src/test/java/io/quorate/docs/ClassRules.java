@@ -80,13 +80,15 @@ final class ClassRules {
         .toList();
   }
 
-  /** Modules do not use each other's internals, except core's argument parser and its marker. */
+  /** Modules do not use each other's internals, except those that core has for sharing. */
   static List<Finding> internals(JavaClasses classes) {
     return dependencies(
         classes,
         (from, to) ->
             to.getPackageName().matches("io\\.quorate\\..*\\binternal\\b.*")
-                && !to.getName().matches("io\\.quorate\\.core\\.internal\\.(Internal|cli\\..*)")
+                && !to.getName()
+                    .matches(
+                        "io\\.quorate\\.core\\.internal\\.(Internal|DetachedThreads|(cli|tx)\\..*)")
                 && !module(from).equals(module(to)),
         "internal to another module");
   }

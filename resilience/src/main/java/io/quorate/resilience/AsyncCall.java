@@ -166,7 +166,8 @@ final class AsyncCall<T extends @Nullable Object> {
       }
     } catch (CallRefusedException refused) {
       // What the service has answered says more than that it is not asked again.
-      end = lastFailure == null ? refused : lastFailure;
+      // A rejected hedge leaves the result to the attempt in flight: the call was sent.
+      end = attempts == 0 ? refused : lastFailure;
     } finally {
       lock.unlock();
     }

@@ -1,10 +1,13 @@
 package io.quorate.resilience;
 
+import io.quorate.core.tx.NotSent;
+
 /**
  * A policy did not make a call. The service was not asked, and nothing has happened there. Has no
- * stack trace: under overload there are many.
+ * stack trace: under overload there are many. A saga step or TCC participant that throws it is
+ * called again without using up an attempt.
  */
-public final class CallRefusedException extends RuntimeException {
+public final class CallRefusedException extends RuntimeException implements NotSent {
   private static final long serialVersionUID = 1;
 
   /** Why. */

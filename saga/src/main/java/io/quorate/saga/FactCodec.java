@@ -36,6 +36,12 @@ import java.util.TreeMap;
 final class FactCodec {
   private static final byte FORMAT = 1;
 
+  /**
+   * A trace is stored as a resolution of this branch, which no step can be named. Releases that
+   * know no traces refuse a new tag, but ignore an {@code UNDO} resolution in the first record.
+   */
+  private static final String TRACE_BRANCH = "#trace";
+
   private FactCodec() {}
 
   static byte[] encode(byte[] prefix, List<SagaFact> facts) {
@@ -59,6 +65,7 @@ final class FactCodec {
         out.writeByte(1);
         writeBegan(out, began);
       }
+      case SagaFact.Traced(String trace) -> write(out, asResolution(trace));
       case SagaFact.Locked(String step) -> named(out, 2, step);
       case SagaFact.Tried(String step, Phase phase, int attempt, Instant at, String cause) -> {
         out.writeByte(3);
@@ -107,6 +114,19 @@ final class FactCodec {
       }
       case SagaFact.Resumed() -> out.writeByte(13);
     }
+  }
+
+  private static SagaFact asResolution(String trace) {
+    return new SagaFact.Resolved(
+        new Resolution(TRACE_BRANCH, Resolution.Action.UNDO, TRACE_BRANCH, trace), Instant.EPOCH);
+  }
+
+  private static SagaFact readResolved(DataInputStream in) throws IOException {
+    Resolution resolution = resolution(in);
+    Instant at = instant(in);
+    return resolution.branch().equals(TRACE_BRANCH)
+        ? new SagaFact.Traced(resolution.why())
+        : new SagaFact.Resolved(resolution, at);
   }
 
   private static void named(DataOutputStream out, int tag, String step) throws IOException {
@@ -159,7 +179,7 @@ final class FactCodec {
       case 7 -> new SagaFact.Undone(text(in));
       case 8 -> new SagaFact.Parked(text(in), phase(in), in.readInt(), text(in));
       case 9 -> new SagaFact.Conflicted(text(in), phase(in), text(in));
-      case 10 -> new SagaFact.Resolved(resolution(in), instant(in));
+      case 10 -> readResolved(in);
       case 11 -> readMigrated(in);
       case 12 -> new SagaFact.Ended(in.readBoolean());
       case 13 -> new SagaFact.Resumed();

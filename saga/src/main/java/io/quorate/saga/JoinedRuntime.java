@@ -1,12 +1,12 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.StoredTrace;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.machine.ProtocolId;
-import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.runtime.CoordinatorState;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.core.tx.runtime.Standby;
@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -33,13 +34,17 @@ final class JoinedRuntime implements SagaRuntime {
 
   private final JoinableLog log;
   private final Duration pollInterval;
-  private final Map<ProtocolId, TransactionProtocol<?>> protocols = new LinkedHashMap<>();
+  private final Map<ProtocolId, SagaProtocol<?>> protocols = new LinkedHashMap<>();
   private final TransactionReader reader;
   private final Standby<TransactionRuntime> standby;
+
+  /** The last polled state of the sagas that callers wait for while another instance runs them. */
+  private final Map<TxId, Outcome<byte[]>> polled = new ConcurrentHashMap<>();
+
   private volatile boolean closed;
 
-  JoinedRuntime(JoinableLog log, RuntimeConfig config, List<? extends TransactionProtocol<?>> all) {
-    for (TransactionProtocol<?> each : all) {
+  JoinedRuntime(JoinableLog log, RuntimeConfig config, List<SagaProtocol<?>> all) {
+    for (SagaProtocol<?> each : all) {
       if (protocols.put(each.id(), each) != null) {
         throw new IllegalArgumentException(
             "sagas: %s twice (expected: each once)".formatted(each.id()));
@@ -58,7 +63,7 @@ final class JoinedRuntime implements SagaRuntime {
     if (closed || local().isPresent()) {
       return requireLocal().start(id, tx, input);
     }
-    TransactionProtocol<?> protocol = protocols.get(id);
+    SagaProtocol<?> protocol = protocols.get(id);
     if (protocol == null) {
       throw new IllegalArgumentException(
           "saga: %s (expected: one of %s)".formatted(id, protocols.keySet()));
@@ -73,9 +78,9 @@ final class JoinedRuntime implements SagaRuntime {
     return answer;
   }
 
-  private void submit(TransactionProtocol<?> protocol, TxId tx, byte[] input) {
+  private void submit(SagaProtocol<?> protocol, TxId tx, byte[] input) {
     Instant now = log.now();
-    LogRecord begin = protocol.enlist(tx, input, now);
+    LogRecord begin = protocol.enlist(tx, input, now, StoredTrace.current());
     try {
       log.submit(
           new LogRecord(
@@ -93,17 +98,29 @@ final class JoinedRuntime implements SagaRuntime {
         if (!(known instanceof Outcome.Pending)) {
           break;
         }
+        polled.put(tx, known);
         LockSupport.parkNanos(pollInterval.toNanos());
       }
       answer.complete(known);
     } catch (RuntimeException logAway) {
       answer.complete(known);
+    } finally {
+      polled.remove(tx);
     }
   }
 
   @Override
+  public Outcome<byte[]> pending(TxId tx) {
+    return local()
+        .map(local -> local.pending(tx))
+        .or(() -> Optional.ofNullable(polled.get(tx)))
+        .orElseGet(() -> new Outcome.Pending<>(tx, Outcome.Direction.UNDECIDED, List.of()));
+  }
+
+  @Override
   public Optional<Outcome<byte[]>> outcome(TxId tx) {
-    return reader.outcome(tx);
+    Optional<TransactionRuntime> local = local();
+    return local.isPresent() ? local.get().outcome(tx) : reader.outcome(tx);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.quorate.saga;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.StoredTrace;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.EpochHeldException;
@@ -12,7 +13,6 @@ import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.Standing;
-import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.runtime.CoordinatorState;
 import io.quorate.core.tx.runtime.Operator;
 import io.quorate.core.tx.runtime.OutcomeFutures;
@@ -94,11 +94,11 @@ public final class SagaCoordinator implements AutoCloseable {
         requireNonNull(log, "log"), new JoinedRuntime(log, config, protocols(sagas)));
   }
 
-  private static List<? extends TransactionProtocol<?>> protocols(SagaDefinition<?>... sagas) {
+  private static List<SagaProtocol<?>> protocols(SagaDefinition<?>... sagas) {
     if (sagas.length == 0) {
       throw new IllegalArgumentException("sagas: none (expected: at least one definition)");
     }
-    return Arrays.stream(sagas).map(SagaDefinition::protocol).toList();
+    return Arrays.stream(sagas).<SagaProtocol<?>>map(saga -> new SagaProtocol<>(saga)).toList();
   }
 
   /** Whether the sagas run in this instance now. */
@@ -152,8 +152,9 @@ public final class SagaCoordinator implements AutoCloseable {
   /**
    * Starts a saga with the caller's own local transaction: it runs if, and only if, that commits.
    * The connection must be to the database that holds this coordinator's log. If the id is known
-   * with the same definition and input, nothing is added. Under Spring's {@code Transactional},
-   * which commits after a checked exception, use {@link #startWithin}.
+   * with the same definition and input, nothing is added. The saga continues the caller's trace.
+   * Under Spring's {@code Transactional}, which commits after a checked exception, use {@link
+   * #startWithin}.
    *
    * @throws UnsupportedOperationException when the log is not one that can be joined
    * @throws io.quorate.core.tx.runtime.ReusedIdException when the id belongs to another saga
@@ -169,7 +170,9 @@ public final class SagaCoordinator implements AutoCloseable {
     }
     byte[] encoded = encode(saga, id, input);
     try {
-      joinable.append(callersTransaction, saga.protocol().enlist(id, encoded, log.now()));
+      joinable.append(
+          callersTransaction,
+          new SagaProtocol<>(saga).enlist(id, encoded, log.now(), StoredTrace.current()));
     } catch (SequenceConflictException exists) {
       TransactionReader.requireSame(
           saga.protocol(), id, joinable.readWithin(callersTransaction, id), encoded);
@@ -224,11 +227,9 @@ public final class SagaCoordinator implements AutoCloseable {
 
   private Outcome<SagaResults> stopWaiting(
       TxId id, CompletableFuture<Outcome<SagaResults>> answer) {
+    Outcome<byte[]> pending = runtime.pending(id);
     OutcomeFutures.abandon(answer);
-    return runtime
-        .local()
-        .map(local -> decoded(local.pending(id)))
-        .orElseGet(() -> new Outcome.Pending<>(id, Outcome.Direction.UNDECIDED, List.of()));
+    return decoded(pending);
   }
 
   private static Outcome<SagaResults> decoded(Outcome<byte[]> outcome) {

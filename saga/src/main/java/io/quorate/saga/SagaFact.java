@@ -47,6 +47,9 @@ sealed interface SagaFact {
     }
   }
 
+  /** The trace of the caller that enlisted it; follows {@link Began} in the first record. */
+  record Traced(String trace) implements SagaFact {}
+
   /** The lock of a step is held; the step may be running from now on. */
   record Locked(String step) implements SagaFact {}
 

@@ -25,13 +25,9 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
 
   static SagaHistory read(List<LogRecord> records) throws UnreadableHistoryException {
     LogRecord first = records.getFirst();
-    ByteBuffer body = ByteBuffer.wrap(first.body());
-    ProtocolId id = ProtocolId.decode(body);
-    List<SagaFact> facts = FactCodec.decode(first.body(), body.position());
-    if (facts.isEmpty() || !(facts.getFirst() instanceof SagaFact.Began began)) {
-      throw new UnreadableHistoryException("saga %s does not begin".formatted(first.tx()));
-    }
-    SagaLedger ledger = SagaLedger.begin(began, id.version());
+    ProtocolId id = ProtocolId.decode(ByteBuffer.wrap(first.body()));
+    List<SagaFact> facts = firstFacts(first);
+    SagaLedger ledger = SagaLedger.begin((SagaFact.Began) facts.getFirst(), id.version());
     for (SagaFact fact : facts.subList(1, facts.size())) {
       ledger = ledger.apply(fact);
     }
@@ -44,14 +40,29 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     return new SagaHistory(first.tx(), id, last.seq(), last.kind() == LogRecord.Kind.PARK, ledger);
   }
 
+  /** The facts of the first record, which start with {@link SagaFact.Began}. */
+  static List<SagaFact> firstFacts(LogRecord first) throws UnreadableHistoryException {
+    ByteBuffer body = ByteBuffer.wrap(first.body());
+    ProtocolId unused = ProtocolId.decode(body);
+    List<SagaFact> facts = FactCodec.decode(first.body(), body.position());
+    if (facts.isEmpty() || !(facts.getFirst() instanceof SagaFact.Began)) {
+      throw new UnreadableHistoryException("saga %s does not begin".formatted(first.tx()));
+    }
+    return facts;
+  }
+
   /**
-   * Continues with {@code definition}, migrating to it where the history is of an older version.
+   * Continues with {@code definition}, migrating to it where the history is of an older version. A
+   * saga that has ended is read from its records alone.
    */
   <I> SagaTransitionBuilder<I> resume(SagaDefinition<I> definition, Recovery recovery)
       throws UnreadableHistoryException {
+    if (ledger.ended() != null) {
+      return new SagaTransitionBuilder<>(state(definition, recovery, ledger, null), recovery.now());
+    }
     SagaFact.Migrated migrated = migrated(definition);
     SagaLedger seen = migrated == null ? ledger : ledger.apply(migrated);
-    SagaState<I> state = state(definition, recovery, seen);
+    SagaState<I> state = state(definition, recovery, seen, input(definition, seen));
     if (migrated != null) {
       requireNothingThatCouldStillFail(state);
     }
@@ -65,8 +76,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     if (migrated != null) {
       turn.write(migrated);
     }
-    if (seen.ended() == null
-        && seen.forward()
+    if (seen.forward()
         && !seen.resumed()
         && recovery.afterCrash()
         && seen.began().durability() == Durability.START_DURABLE) {
@@ -85,7 +95,14 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
         !isFirstStart
             && (afterCrash || seen.resumed())
             && seen.began().durability() == Durability.START_DURABLE;
-    if (seen.forward() && seen.ended() == null) {
+    if (!afterCrash) {
+      for (var step : state.ledger().steps().entrySet()) {
+        if (step.getValue().crashes().isCounting()) {
+          seen = seen.with(step.getKey(), step.getValue().survived());
+        }
+      }
+    }
+    if (seen.forward()) {
       for (Step<I, ?> step : state.definition().steps()) {
         if (state.mayRun(step.name())) {
           seen = seen.asked(step.name(), isFirstStart);
@@ -105,10 +122,8 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       throws UnreadableHistoryException {
     int version = definition.id().version();
     if (ledger.version() == version) {
-      if (ledger.ended() == null) {
-        requireKnown(definition, ledger.steps().keySet());
-        requireSameOutline(definition);
-      }
+      requireKnown(definition, ledger.steps().keySet());
+      requireSameOutline(definition);
       return null;
     }
     Migration<?> migration = definition.migrations().get(ledger.version());
@@ -117,7 +132,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
           "saga %s follows version %d of \"%s\"; version %d is registered and has no migration from it"
               .formatted(tx, ledger.version(), id.name(), version));
     }
-    return ledger.ended() == null ? migrated(migration, definition) : null;
+    return migrated(migration, definition);
   }
 
   /**
@@ -167,12 +182,13 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
           "saga %s: the migration of \"%s\" from version %d to %d says nothing of %s (it knows %s)"
               .formatted(tx, id.name(), ledger.version(), to, unknown, names.keySet()));
     }
-    return new SagaFact.Migrated(
-        ledger.version(),
-        to,
-        names,
-        migration.input(ledger.began().input()),
-        definition.shape().outline());
+    byte[] input;
+    try {
+      input = migration.input(ledger.began().input());
+    } catch (RuntimeException unreadable) {
+      throw unreadableInput(definition, unreadable);
+    }
+    return new SagaFact.Migrated(ledger.version(), to, names, input, definition.shape().outline());
   }
 
   private void requireKnown(SagaDefinition<?> definition, Set<String> seen)
@@ -216,18 +232,26 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     return retired;
   }
 
-  private <I> SagaState<I> state(SagaDefinition<I> definition, Recovery recovery, SagaLedger seen)
+  private <I> I input(SagaDefinition<I> definition, SagaLedger seen)
       throws UnreadableHistoryException {
+    try {
+      return definition.input().decode(seen.began().input());
+    } catch (RuntimeException unreadable) {
+      throw unreadableInput(definition, unreadable);
+    }
+  }
+
+  private UnreadableHistoryException unreadableInput(
+      SagaDefinition<?> definition, RuntimeException cause) {
+    return new UnreadableHistoryException(
+        "saga %s: its input cannot be read as that of %s: %s"
+            .formatted(tx, definition.id(), cause.getMessage()));
+  }
+
+  private <I> SagaState<I> state(
+      SagaDefinition<I> definition, Recovery recovery, SagaLedger seen, @Nullable I input) {
     Map<String, Step<I, ?>> retired = retired(definition);
     retired.keySet().retainAll(seen.steps().keySet());
-    I input;
-    try {
-      input = definition.input().decode(seen.began().input());
-    } catch (RuntimeException unreadable) {
-      throw new UnreadableHistoryException(
-          "saga %s: its input cannot be read as that of %s: %s"
-              .formatted(tx, definition.id(), unreadable.getMessage()));
-    }
     return new SagaState<>(
         definition,
         tx,

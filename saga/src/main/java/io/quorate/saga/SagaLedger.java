@@ -77,6 +77,7 @@ record SagaLedger(
           with(step, step(step).to(StepState.Status.CONFLICT, phase + ": " + what));
       case SagaFact.Resolved resolved -> resolve(resolved.resolution());
       case SagaFact.Migrated migrated -> migrate(migrated);
+      case SagaFact.Traced traced -> this;
       case SagaFact.Resumed() -> new SagaLedger(began, version, steps, undoing, true, ended);
       case SagaFact.Ended(boolean done) ->
           new SagaLedger(began, version, steps, undoing, resumed, done);
@@ -93,7 +94,7 @@ record SagaLedger(
     return with(step, step(step).perhapsCalled());
   }
 
-  private SagaLedger with(String step, StepState state) {
+  SagaLedger with(String step, StepState state) {
     Map<String, StepState> changed = new LinkedHashMap<>(steps);
     changed.put(step, state);
     return new SagaLedger(began, version, changed, undoing, resumed, ended);
@@ -142,14 +143,7 @@ record SagaLedger(
       renamed.put(
           name,
           new StepState(
-              state.status(),
-              0,
-              null,
-              null,
-              state.detail(),
-              state.locked(),
-              true,
-              state.wasCalled()));
+              state.status(), 0, null, state.detail(), state.locked(), true, state.wasCalled()));
     }
     SagaFact.Began now =
         new SagaFact.Began(

@@ -120,7 +120,7 @@ final class SagaPlan<I> {
     if (wait != null && isLater(wait.retryAt())) {
       return false;
     }
-    String lock = step.lockFor(turn.state().input()).orElseThrow();
+    String lock = step.lockFor(turn.state().requireInput()).orElseThrow();
     TxId holder = busyLocks.get(lock);
     if (holder != null) {
       if (SagaLocks.waitedEnough(turn, step)) {
@@ -138,12 +138,11 @@ final class SagaPlan<I> {
     SagaState<I> start = turn.state();
     List<Step<I, ?>> steps = start.definition().steps();
     boolean left = !start.inFlight().isEmpty();
-    for (int i = steps.size() - 1; i >= 0; i--) {
-      left |= undo(steps.get(i), turn.state().definition().shape().before(steps.get(i).name()));
+    for (Step<I, ?> step : steps.reversed()) {
+      left |= undo(step);
     }
-    Set<String> current = start.definition().shape().names();
     for (Step<I, ?> gone : start.retired().values()) {
-      left |= undo(gone, current);
+      left |= undo(gone);
     }
     if (!left) {
       String why = turn.state().ledger().undoing();
@@ -154,23 +153,28 @@ final class SagaPlan<I> {
   }
 
   /** Undoes the step if it is its turn; returns whether anything of it is left to be done. */
-  private boolean undo(Step<I, ?> step, Set<String> later) {
+  private boolean undo(Step<I, ?> step) {
     SagaState<I> state = turn.state();
     StepState known = state.step(step.name());
     if (known.leavesNothing()) {
       return false;
     }
-    boolean free =
-        later.stream()
-            .allMatch(
-                name -> state.step(name).leavesNothing() && !state.inFlight().containsKey(name));
-    if (free
-        && known.needsUndo()
+    if (isNextToUndo(state, step.name())
         && !state.inFlight().containsKey(step.name())
         && !isLater(state.notBefore(step.name()))) {
       turn.call(step.name(), Phase.CANCEL, step.timeout());
     }
     return true;
+  }
+
+  /** Whether the step needs a compensation, and nothing is left of the steps that came after it. */
+  private static boolean isNextToUndo(SagaState<?> state, String step) {
+    SagaShape<?> shape = state.definition().shape();
+    Set<String> later = state.retired().containsKey(step) ? shape.names() : shape.before(step);
+    return state.step(step).needsUndo()
+        && later.stream()
+            .allMatch(
+                name -> state.step(name).leavesNothing() && !state.inFlight().containsKey(name));
   }
 
   private boolean isLater(@Nullable Instant at) {
@@ -225,7 +229,9 @@ final class SagaPlan<I> {
         .steps()
         .forEach(
             (name, step) -> {
-              if (step.retryAt() != null || (state.ledger().forward() && state.mayRun(name))) {
+              boolean isNext =
+                  state.ledger().forward() ? state.mayRun(name) : isNextToUndo(state, name);
+              if (isNext || step.retryAt() != null) {
                 steps.add(name);
               }
             });

@@ -1,5 +1,7 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.StoredInputs;
+import io.quorate.core.internal.tx.UnstorableResultException;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Epoch;
@@ -63,6 +65,11 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
   }
 
   @Override
+  public boolean readsEnded(ProtocolId other) {
+    return other.family().equals(id().family());
+  }
+
+  @Override
   public Transition<SagaState<I>> begin(
       TxId tx, byte[] input, Epoch epoch, Instant now, Map<String, TxId> busyLocks) {
     requireUsable(input);
@@ -105,7 +112,14 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
 
   @Override
   public LogRecord enlist(TxId tx, byte[] input, Instant now) {
+    return enlist(tx, input, now, Optional.empty());
+  }
+
+  /** The same with the caller's trace, in which the coordinator then starts the saga. */
+  LogRecord enlist(TxId tx, byte[] input, Instant now, Optional<String> trace) {
     requireUsable(input);
+    List<SagaFact> facts = new ArrayList<>(List.of(began(input, now)));
+    trace.map(SagaFact.Traced::new).ifPresent(facts::add);
     return new LogRecord(
         tx,
         0,
@@ -113,7 +127,19 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
         LogRecord.Force.FORCED,
         now,
         Set.of(),
-        FactCodec.encode(id().encode(), List.of(began(input, now))));
+        FactCodec.encode(id().encode(), facts));
+  }
+
+  @Override
+  public Optional<String> trace(LogRecord begin) {
+    try {
+      return begin.due() != null
+              && SagaHistory.firstFacts(begin).getLast() instanceof SagaFact.Traced(String trace)
+          ? Optional.of(trace)
+          : Optional.empty();
+    } catch (UnreadableHistoryException reportedByRecovery) {
+      return Optional.empty();
+    }
   }
 
   @Override
@@ -121,18 +147,68 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
     SagaLedger begun = SagaHistory.read(List.of(begin)).ledger();
     Migration<I> migration = definition.migrations().get(begun.version());
     byte[] input = begun.began().input();
-    return migration == null ? input : migration.input(input);
+    try {
+      return migration == null ? input : migration.input(input);
+    } catch (PayloadException ofAnotherType) {
+      return input;
+    }
   }
 
   @Override
   public Transition<SagaState<I>> recover(Recovery recovery, Map<String, TxId> busyLocks)
       throws UnreadableHistoryException {
-    SagaHistory read = SagaHistory.read(recovery.history());
-    SagaTransitionBuilder<I> turn = read.resume(definition, recovery);
-    if (turn.state().ledger().ended() == null) {
-      turn.emit(new TxEvent.Recovered(turn.tx(), id(), recovery.history().size()));
-    }
+    return new SagaPlan<>(resume(recovery), busyLocks).advance();
+  }
+
+  @Override
+  public Transition<SagaState<I>> recoverSuspect(Recovery recovery, Map<String, TxId> busyLocks)
+      throws UnreadableHistoryException {
+    SagaTransitionBuilder<I> turn = resume(recovery);
+    turn.markSuspect();
     return new SagaPlan<>(turn, busyLocks).advance();
+  }
+
+  private SagaTransitionBuilder<I> resume(Recovery recovery) throws UnreadableHistoryException {
+    List<LogRecord> history = recovery.history();
+    SagaTransitionBuilder<I> turn = SagaHistory.read(history).resume(definition, recovery);
+    SagaLedger ledger = turn.state().ledger();
+    // A first record that waits for a lock is due later than its start; an enlisted one is not.
+    Instant due = history.getFirst().due();
+    if (history.size() == 1 && due != null && !due.isAfter(ledger.began().startedAt())) {
+      turn.emit(new TxEvent.Began(turn.tx(), id()));
+    } else if (ledger.ended() == null) {
+      turn.emit(new TxEvent.Recovered(turn.tx(), id(), history.size()));
+    }
+    return turn;
+  }
+
+  @Override
+  public void requireReadable(SagaState<I> state) throws UnreadableHistoryException {
+    if (state.ledger().ended() != null) {
+      return;
+    }
+    for (var known : state.ledger().steps().entrySet()) {
+      byte[] result = known.getValue().result();
+      try {
+        if (result != null) {
+          Object unused = state.definitionOf(known.getKey()).decode(result);
+        }
+      } catch (PayloadException unreadable) {
+        throw new UnreadableHistoryException(
+            "saga %s: the result of %s cannot be read as that of %s: %s"
+                .formatted(state.tx(), known.getKey(), id(), unreadable.getMessage()));
+      }
+    }
+  }
+
+  @Override
+  public Transition<SagaState<I>> interrupted(SagaState<I> state, Call call, Instant now) {
+    if (!call.equals(state.inFlight().get(call.ref().branch()))) {
+      return Transition.stay(state);
+    }
+    SagaTransitionBuilder<I> turn = new SagaTransitionBuilder<>(state, now);
+    turn.returned(call);
+    return turn.finish(null, false);
   }
 
   @Override
@@ -199,7 +275,7 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
 
   @Override
   public boolean isSameInput(byte[] first, byte[] second) {
-    return definition.input().isSame(first, second);
+    return StoredInputs.isRepeated(definition.input(), first, second);
   }
 
   @Override
@@ -235,19 +311,18 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
         return new Verdict.No(thrown.toString());
       }
       failed.accept(thrown);
-      return new Verdict.Unknown(thrown.toString());
+      return Verdict.Unknown.of(thrown);
     }
   }
 
   private <R> Verdict run(SagaState<I> state, Call call, Step<I, R> step) throws Exception {
     StepContext context = new Context(state, call.ref());
     return switch (call.ref().phase()) {
-      case TRY -> checked(step, step.act(context, state.input()));
+      case TRY -> checked(step, step.act(context, state.requireInput()));
       case CANCEL -> {
         byte[] result = state.step(step.name()).result();
-        Optional<R> done =
-            result == null ? Optional.empty() : Optional.ofNullable(step.codec().decode(result));
-        yield step.undo(context, state.input(), done);
+        Optional<R> done = result == null ? Optional.empty() : step.decode(result);
+        yield step.undo(context, state.requireInput(), done);
       }
       case CONFIRM -> throw new IllegalStateException("a saga has no confirm");
     };
@@ -255,7 +330,8 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
 
   /**
    * An answer whose result cannot be decoded, such as a proxy's page, proves nothing: if it were
-   * logged, a later step or the compensation would fail on it for ever.
+   * logged, a later step or the compensation would fail on it for ever. A result that is too large,
+   * or that the step's own codec cannot read back, can never be stored.
    */
   static Verdict checked(Step<?, ?> step, Verdict verdict) {
     if (!(verdict instanceof Verdict.Ok(byte[] result))) {
@@ -265,17 +341,20 @@ final class SagaProtocol<I> implements TransactionProtocol<SagaState<I>> {
       return result.length == 0 ? verdict : new Verdict.Ok(new byte[0]);
     }
     if (result.length > RESULT_BYTES_MAX) {
-      return new Verdict.Unknown(
-          "step %s: result of %d bytes (expected: <= %d)"
-              .formatted(step.name(), result.length, RESULT_BYTES_MAX));
+      return new UnstorableResultException(
+              "step %s: result of %d bytes (expected: <= %d)"
+                  .formatted(step.name(), result.length, RESULT_BYTES_MAX))
+          .toVerdict();
     }
     try {
       Object unused = step.codec().decode(result);
       return verdict;
     } catch (PayloadException unreadable) {
-      return new Verdict.Unknown(
-          "step %s: result that cannot be read: %s"
-              .formatted(step.name(), unreadable.getMessage()));
+      String cause =
+          "step %s: result that cannot be read: %s".formatted(step.name(), unreadable.getMessage());
+      return step.encodesResult()
+          ? new UnstorableResultException(cause).toVerdict()
+          : new Verdict.Unknown(cause);
     }
   }
 

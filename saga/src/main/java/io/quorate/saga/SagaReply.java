@@ -1,5 +1,7 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.Deferral;
+import io.quorate.core.internal.tx.UnstorableResultException;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Verdict;
@@ -20,9 +22,10 @@ import java.time.Duration;
  *   Ongoing     ask again            ask again            ask again
  * </pre>
  *
- * <p>A step whose earlier call may still be in progress is parked, not undone. An action that
- * answers when the saga is already being undone is undone if it is done or unknown. A compensation
- * is retried while its outcome is unknown, then parked; if it is refused, it is parked at once.
+ * <p>A call that was not sent, or finds an earlier one in progress, is a {@link Deferral}. An
+ * action whose result cannot be stored is parked immediately. An action that answers when the saga
+ * is already being undone is undone if it is done or unknown. A compensation is retried while its
+ * outcome is unknown, then parked; if it is refused, it is parked at once.
  */
 final class SagaReply<I> {
   private static final Duration POLL_MIN = Duration.ofMillis(10);
@@ -47,6 +50,7 @@ final class SagaReply<I> {
     Step<I, ?> step = turn.state().definitionOf(call.ref().branch());
     turn.answered(step.name());
     turn.emit(new TxEvent.Answered(turn.tx(), call.ref(), verdict));
+    turn.returned(call);
     if (call.ref().phase() == Phase.CANCEL) {
       undone(call, step, verdict);
     } else if (turn.state().ledger().forward()) {
@@ -75,7 +79,7 @@ final class SagaReply<I> {
           plan.refuse(step, "conflict: " + fact);
         }
       }
-      case Verdict.Unknown unknown -> again(call, step, step.retryAfter(unknown), unknown);
+      case Verdict.Unknown unknown -> unknown(call, step, step.retry(), unknown);
       case Verdict.Ongoing(Duration pollAfter) -> poll(call, step, pollAfter);
     }
   }
@@ -109,8 +113,12 @@ final class SagaReply<I> {
       }
       case Verdict.Conflict(String fact) ->
           turn.note(new SagaFact.Refused(step.name(), "conflict: " + fact));
-      // It stays doubtful, and is undone like a done one.
-      case Verdict.Unknown u -> {}
+      // Unless it was never sent, it stays doubtful, and is undone like a done one.
+      case Verdict.Unknown unknown -> {
+        if (unknown.isNotSent() && !turn.state().step(step.name()).wasCalled()) {
+          turn.note(new SagaFact.Refused(step.name(), unknown.cause()));
+        }
+      }
       case Verdict.Ongoing o -> {}
     }
   }
@@ -121,8 +129,38 @@ final class SagaReply<I> {
       case Verdict.No(String reason) -> park(call, step, "compensation refused: " + reason);
       case Verdict.Conflict(String fact) ->
           turn.note(new SagaFact.Conflicted(step.name(), Phase.CANCEL, fact));
-      case Verdict.Unknown unknown -> again(call, step, step.undoRetry(), unknown);
+      case Verdict.Unknown unknown -> unknown(call, step, step.undoRetry(), unknown);
       case Verdict.Ongoing(Duration pollAfter) -> poll(call, step, pollAfter);
+    }
+  }
+
+  private void unknown(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown answer) {
+    if (Deferral.appliesTo(answer)) {
+      defer(call, step, retry, answer);
+    } else if (UnstorableResultException.isReportedBy(answer)) {
+      park(call, step, answer.cause());
+    } else {
+      again(call, step, retry, answer);
+    }
+  }
+
+  private void defer(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown answer) {
+    String name = step.name();
+    StepState before = turn.state().step(name);
+    Deferral series = before.deferral().plus(answer, turn.now());
+    StepState known =
+        (series.wasSent() ? before.asked(false) : before).with(series, answer.cause());
+    turn.update(name, known);
+    Duration backoff = series.backoff(answer, turn.now(), step.patience(), turn.seed(name));
+    if (backoff != null) {
+      turn.pollAt(name, turn.now().plus(backoff));
+      turn.emit(new TxEvent.RetryScheduled(turn.tx(), call.ref(), backoff, answer.cause()));
+    } else if (call.ref().phase() == Phase.CANCEL || !known.isUnsent()) {
+      again(call, step, retry, Deferral.exhausted(answer));
+    } else if (step.kind() == StepKind.RETRIABLE) {
+      park(call, step, answer.cause());
+    } else {
+      plan.refuse(step, answer.cause());
     }
   }
 
@@ -130,17 +168,13 @@ final class SagaReply<I> {
     String cause = answer.cause();
     int attempt = call.ref().attempt();
     if (retry.allowsAfter(attempt)) {
-      Duration pause =
-          answer.pause(
-              retry.pauseAfter(
-                  attempt, turn.tx().value().hashCode() * 31L + step.name().hashCode()));
+      Duration pause = answer.pause(retry.pauseAfter(attempt, turn.seed(step.name())));
       turn.note(
           new SagaFact.Tried(
               step.name(), call.ref().phase(), attempt, turn.now().plus(pause), cause));
       turn.emit(new TxEvent.RetryScheduled(turn.tx(), call.ref(), pause, cause));
     } else if (call.ref().phase() == Phase.TRY
         && step.kind() == StepKind.COMPENSATABLE
-        && !answer.isInProgress()
         && !turn.state().replaying()) {
       turn.note(new SagaFact.Tried(step.name(), Phase.TRY, attempt, turn.now(), cause));
       plan.decide(
@@ -154,6 +188,8 @@ final class SagaReply<I> {
     Duration pause = pollAfter.compareTo(POLL_MIN) < 0 ? POLL_MIN : pollAfter;
     pause = pause.compareTo(POLL_MAX) > 0 ? POLL_MAX : pause;
     if (pause.compareTo(POLL_UNWRITTEN_MAX) <= 0) {
+      StepState known = turn.state().step(step.name());
+      turn.update(step.name(), known.with(Deferral.SENT, known.detail()));
       turn.pollAt(step.name(), turn.now().plus(pause));
       return;
     }
@@ -167,8 +203,6 @@ final class SagaReply<I> {
   }
 
   private void park(Call call, Step<I, ?> step, String why) {
-    int attempts = call.ref().attempt();
-    turn.note(new SagaFact.Parked(step.name(), call.ref().phase(), attempts, why));
-    turn.emit(new TxEvent.Parked(turn.tx(), step.name(), why, attempts));
+    turn.park(step.name(), call.ref().phase(), call.ref().attempt(), why);
   }
 }

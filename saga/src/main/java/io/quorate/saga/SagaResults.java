@@ -22,7 +22,7 @@ public final class SagaResults {
    */
   public <R> Optional<R> of(Step<?, R> step) {
     byte[] bytes = results.get(step.name());
-    return bytes == null ? Optional.empty() : Optional.ofNullable(step.codec().decode(bytes));
+    return bytes == null ? Optional.empty() : step.decode(bytes);
   }
 
   static byte[] encode(SagaLedger ledger) {

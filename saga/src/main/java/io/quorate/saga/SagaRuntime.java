@@ -15,6 +15,9 @@ interface SagaRuntime extends AutoCloseable {
 
   Optional<Outcome<byte[]>> outcome(TxId tx);
 
+  /** As {@link TransactionRuntime#pending}, for a caller that is still waiting. */
+  Outcome<byte[]> pending(TxId tx);
+
   CoordinatorState state();
 
   /** Empty while another instance holds the log. */
@@ -36,6 +39,11 @@ interface SagaRuntime extends AutoCloseable {
     @Override
     public Optional<Outcome<byte[]>> outcome(TxId tx) {
       return runtime.outcome(tx);
+    }
+
+    @Override
+    public Outcome<byte[]> pending(TxId tx) {
+      return runtime.pending(tx);
     }
 
     @Override

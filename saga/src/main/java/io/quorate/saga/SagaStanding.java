@@ -5,7 +5,11 @@ import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Standing;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a saga's state into the {@link Standing} and {@link Outcome} that callers and operators
@@ -15,30 +19,48 @@ final class SagaStanding {
   private SagaStanding() {}
 
   static <I> Standing of(SagaState<I> state) {
+    if (state.ledger().ended() != null) {
+      return ofEnded(state);
+    }
     List<Standing.Branch> branches = new ArrayList<>();
     for (Step<I, ?> step : state.definition().steps()) {
-      branches.add(branch(state, step, state.definition().after(step.name())));
+      branches.add(branch(state, step.name(), step.kind(), state.definition().after(step.name())));
     }
     for (Step<I, ?> gone : state.retired().values()) {
-      branches.add(branch(state, gone, java.util.Set.of()));
+      branches.add(branch(state, gone.name(), gone.kind(), Set.of()));
     }
     return new Standing(direction(state), branches, outcome(state));
   }
 
-  private static <I> Standing.Branch branch(
-      SagaState<I> state, Step<I, ?> step, java.util.Set<String> after) {
-    StepState known = state.step(step.name());
+  /** From the records alone: the definition may have changed, or be gone. */
+  private static Standing ofEnded(SagaState<?> state) {
+    Map<String, Standing.Branch> branches = new LinkedHashMap<>();
+    for (SagaFact.Outline step : state.ledger().began().outline()) {
+      branches.put(step.step(), branch(state, step.step(), step.kind(), step.after()));
+    }
+    for (String name : state.ledger().steps().keySet()) {
+      Step<?, ?> gone = state.retired().get(name);
+      StepKind kind = gone == null ? StepKind.COMPENSATABLE : gone.kind();
+      branches.computeIfAbsent(name, retired -> branch(state, retired, kind, Set.of()));
+    }
+    Outcome.Direction direction =
+        state.ledger().forward() ? Outcome.Direction.FORWARD : Outcome.Direction.BACKWARD;
+    return new Standing(direction, List.copyOf(branches.values()), outcome(state));
+  }
+
+  private static Standing.Branch branch(
+      SagaState<?> state, String step, StepKind kind, Set<String> after) {
+    StepState known = state.step(step);
     return new Standing.Branch(
-        step.name(),
+        step,
         after,
-        step.kind() == StepKind.COMPENSATABLE,
-        standing(known, state.inFlight().get(step.name())),
+        kind == StepKind.COMPENSATABLE,
+        standing(known, state.inFlight().get(step)),
         known.attempts(),
         known.detail());
   }
 
-  private static Standing.State standing(
-      StepState known, @org.jspecify.annotations.Nullable Call call) {
+  private static Standing.State standing(StepState known, @Nullable Call call) {
     if (call != null) {
       return call.ref().phase() == Phase.CANCEL ? Standing.State.UNDOING : Standing.State.RUNNING;
     }

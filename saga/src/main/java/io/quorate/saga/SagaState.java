@@ -1,5 +1,7 @@
 package io.quorate.saga;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.machine.Call;
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * what only this coordinator knows. Immutable.
  *
  * @param seq of the last record
- * @param input decoded, in the form of the version followed
+ * @param input decoded, in the form of the version followed; {@code null} for a saga that was read
+ *     after its end, whose input this release may not understand
  * @param retired steps an older version had; only ever undone
  * @param inFlight the calls whose answers are awaited, by step
  * @param lockWaits the steps that wait for a lock, by step
@@ -27,7 +30,7 @@ record SagaState<I>(
     Epoch epoch,
     int seq,
     SagaLedger ledger,
-    I input,
+    @Nullable I input,
     Map<String, Step<I, ?>> retired,
     Map<String, Call> inFlight,
     Map<String, LockWait> lockWaits,
@@ -54,6 +57,10 @@ record SagaState<I>(
   SagaState<I> at(int lastSeq, boolean stuck) {
     return new SagaState<>(
         definition, tx, epoch, lastSeq, ledger, input, retired, inFlight, lockWaits, polls, stuck);
+  }
+
+  I requireInput() {
+    return requireNonNull(input, "the saga has ended");
   }
 
   StepState step(String name) {
@@ -91,7 +98,13 @@ record SagaState<I>(
     if (!state.is(StepState.Status.IDLE)) {
       return false;
     }
-    if (state.mayHaveRun() || inFlight.containsKey(name)) {
+    if (inFlight.containsKey(name)) {
+      return true;
+    }
+    if (state.isUnsent() && definitionOf(name).kind() != StepKind.RETRIABLE) {
+      return false;
+    }
+    if (state.mayHaveRun()) {
       return true;
     }
     return !retired.containsKey(name)

@@ -1,5 +1,6 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.CrashCount;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
@@ -32,6 +33,7 @@ final class SagaTransitionBuilder<I> {
   private final Set<String> locks = new LinkedHashSet<>();
   private SagaState<I> state;
   private boolean isFirstStart;
+  private boolean isSuspect;
 
   SagaTransitionBuilder(SagaState<I> state, Instant now) {
     this(state, now, new byte[0]);
@@ -67,6 +69,38 @@ final class SagaTransitionBuilder<I> {
     isFirstStart = true;
   }
 
+  /** Has calls recorded before they are made; see {@link CrashCount}. */
+  void markSuspect() {
+    isSuspect = !isFirstStart;
+  }
+
+  /** Changes what is known of a step in memory only. */
+  void update(String step, StepState known) {
+    state = state.with(state.ledger().with(step, known));
+  }
+
+  /** The seed of a step's jitter. */
+  long seed(String step) {
+    return tx().value().hashCode() * 31L + step.hashCode();
+  }
+
+  void park(String step, Phase phase, int attempts, String why) {
+    note(new SagaFact.Parked(step, phase, attempts, why));
+    emit(new TxEvent.Parked(tx(), step, why, attempts));
+  }
+
+  /** Resets the crash count of a step whose call has returned. */
+  void returned(Call call) {
+    String step = call.ref().branch();
+    if (state.step(step).crashes().isCounting()) {
+      noteWithoutAttempt(step, call.ref().phase(), now, CrashCount.RETURNED);
+    }
+  }
+
+  private void noteWithoutAttempt(String step, Phase phase, Instant at, String cause) {
+    note(new SagaFact.Tried(step, phase, state.step(step).attempts(), at, cause));
+  }
+
   void note(SagaFact fact) {
     facts.add(fact);
     state = state.with(state.ledger().apply(fact));
@@ -80,8 +114,24 @@ final class SagaTransitionBuilder<I> {
     effects.add(new Effect.Answer(outcome));
   }
 
-  /** From now on the step's answer is awaited. */
+  /** Calls the step, unless its {@link CrashCount} delays or parks it. */
   void call(String step, Phase phase, Duration timeout) {
+    CrashCount crashes = state.step(step).crashes();
+    switch (crashes.next(isSuspect)) {
+      case CALL -> start(step, phase, timeout);
+      case RECORD_AND_CALL -> {
+        noteWithoutAttempt(step, phase, now, CrashCount.CALLING);
+        start(step, phase, timeout);
+      }
+      case BACK_OFF ->
+          noteWithoutAttempt(
+              step, phase, now.plus(crashes.backoff(seed(step))), CrashCount.BACKING_OFF);
+      case PARK -> park(step, phase, state.step(step).attempts(), CrashCount.PARKED);
+    }
+  }
+
+  /** From now on the step's answer is awaited. */
+  private void start(String step, Phase phase, Duration timeout) {
     StepState known = state.step(step);
     BranchRef ref =
         new BranchRef(
@@ -108,7 +158,7 @@ final class SagaTransitionBuilder<I> {
     state = state.with(inFlight, state.lockWaits(), state.polls());
   }
 
-  /** The participant is still at work: the same call is made again at that time. Not logged. */
+  /** The same call is made again at that time. Not logged. */
   void pollAt(String step, Instant at) {
     Map<String, Instant> polls = new LinkedHashMap<>(state.polls());
     polls.put(step, at);
@@ -198,7 +248,8 @@ final class SagaTransitionBuilder<I> {
       case SagaFact.Began b -> true;
       // Without it a crash could give the lock to another saga while this step has its effect.
       case SagaFact.Locked l -> true;
-      case SagaFact.Tried t -> false;
+      case SagaFact.Traced t -> false;
+      case SagaFact.Tried t -> CrashCount.isForced(t.cause());
       // If it is lost, the next coordinator writes it again.
       case SagaFact.Resumed r -> false;
       case SagaFact.Done d -> everyStep;

@@ -2,6 +2,7 @@ package io.quorate.saga;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.Deferral;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.CallLimit;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An exception from an action means that its outcome is <em>unknown</em>: it may have had its
  * effect. It is retried as {@link #retry()} allows; if the outcome stays unknown, a compensatable
  * step is undone like a done one. Only {@link io.quorate.core.tx.Refusal} and the types given to
- * {@link #failOn} say that nothing happened.
+ * {@link #failOn} say that nothing happened; an exception that is {@link
+ * io.quorate.core.tx.NotSent} says that nothing has happened yet.
  *
  * @param <I> the saga's input
  * @param <R> what the step returns
@@ -85,11 +88,6 @@ public final class Step<I, R> {
     Verdict run(StepContext context, I input, Optional<R> result) throws Exception;
   }
 
-  private static final Retry ACTION_RETRY =
-      Retry.exponential(Duration.ofMillis(50), Duration.ofSeconds(5)).attempts(3);
-  private static final Retry PATIENT_RETRY = ACTION_RETRY.attempts(20);
-  private static final Retry MUST_SUCCEED_RETRY = Retry.forever().attempts(30);
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration WAIT_MAX = Duration.ofDays(30);
 
   private final String name;
@@ -97,17 +95,7 @@ public final class Step<I, R> {
   private final Codec<R> codec;
   private final Call<I> action;
   private final @Nullable UndoCall<I, R> compensation;
-  private final Policy<I> policy;
-
-  /** All that a wither changes. */
-  private record Policy<I>(
-      Retry retry,
-      Retry undoRetry,
-      Duration timeout,
-      @Nullable Function<I, String> lock,
-      Duration lockWait,
-      Set<Class<? extends Throwable>> refusals,
-      Optional<CallLimit> slots) {}
+  private final StepPolicy<I> policy;
 
   private Step(
       String name,
@@ -115,7 +103,7 @@ public final class Step<I, R> {
       Codec<R> codec,
       Call<I> action,
       @Nullable UndoCall<I, R> compensation,
-      Policy<I> policy) {
+      StepPolicy<I> policy) {
     this.name = name;
     this.kind = kind;
     this.codec = codec;
@@ -132,26 +120,13 @@ public final class Step<I, R> {
       @Nullable UndoCall<I, R> compensation) {
     requireName("step", name);
     requireNonNull(action, "action");
-    Retry retry =
-        switch (kind) {
-          case COMPENSATABLE -> ACTION_RETRY;
-          case PIVOT -> PATIENT_RETRY;
-          case RETRIABLE -> MUST_SUCCEED_RETRY;
-        };
     return new Step<>(
         name,
         kind,
         requireNonNull(codec, "codec"),
         action,
         compensation,
-        new Policy<>(
-            retry,
-            MUST_SUCCEED_RETRY,
-            TIMEOUT,
-            null,
-            Duration.ofSeconds(5),
-            Set.of(),
-            Optional.empty()));
+        StepPolicy.defaults(kind));
   }
 
   static void requireName(String what, String name) {
@@ -172,21 +147,12 @@ public final class Step<I, R> {
 
   /**
    * How often the action is tried while its outcome is unknown. Default: 3 attempts from 50 ms to 5
-   * s apart; 20 of them, about a minute, for the pivot and while an earlier call {@linkplain
-   * Verdict.Unknown#inProgress may be in progress}; 30 attempts from 50 ms to 30 s apart for a
+   * s apart; 20 of them, about a minute, for the pivot; 30 attempts from 50 ms to 30 s apart for a
    * retriable step.
    */
   public Step<I, R> retry(Retry retry) {
     requireNonNull(retry, "retry");
-    return with(
-        new Policy<>(
-            retry,
-            policy.undoRetry,
-            policy.timeout,
-            policy.lock,
-            policy.lockWait,
-            policy.refusals,
-            policy.slots));
+    return with(copy -> copy.retry = retry);
   }
 
   /**
@@ -196,15 +162,7 @@ public final class Step<I, R> {
    */
   public Step<I, R> undoRetry(Retry undoRetry) {
     requireNonNull(undoRetry, "undoRetry");
-    return with(
-        new Policy<>(
-            policy.retry,
-            undoRetry,
-            policy.timeout,
-            policy.lock,
-            policy.lockWait,
-            policy.refusals,
-            policy.slots));
+    return with(copy -> copy.undoRetry = undoRetry);
   }
 
   /**
@@ -216,15 +174,18 @@ public final class Step<I, R> {
       throw new IllegalArgumentException(
           "step %s: timeout: %s (expected: > 0, <= %s)".formatted(name, timeout, WAIT_MAX));
     }
-    return with(
-        new Policy<>(
-            policy.retry,
-            policy.undoRetry,
-            timeout,
-            policy.lock,
-            policy.lockWait,
-            policy.refusals,
-            policy.slots));
+    return with(copy -> copy.timeout = timeout);
+  }
+
+  /**
+   * How long calls that were {@linkplain Verdict.Unknown#notSent not sent}, or that find an earlier
+   * one {@linkplain Verdict.Unknown#inProgress in progress}, are repeated without using up an
+   * attempt. The saga's deadline still applies. Afterwards an action that was never sent fails
+   * without a compensation, and all other calls count as unknown outcomes. Default 1 minute; 0 to
+   * 30 days.
+   */
+  public Step<I, R> patience(Duration patience) {
+    return with(copy -> copy.patience = Deferral.requirePatience("step " + name, patience));
   }
 
   /**
@@ -251,14 +212,10 @@ public final class Step<I, R> {
           "step %s: lockWait: %s (expected: >= 0, <= %s)".formatted(name, lockWait, WAIT_MAX));
     }
     return with(
-        new Policy<>(
-            policy.retry,
-            policy.undoRetry,
-            policy.timeout,
-            lock,
-            lockWait,
-            policy.refusals,
-            policy.slots));
+        copy -> {
+          copy.lock = lock;
+          copy.lockWait = lockWait;
+        });
   }
 
   /** Exceptions of the action that mean: refused, nothing happened. Subclasses count. */
@@ -268,15 +225,7 @@ public final class Step<I, R> {
     for (Class<? extends Throwable> refusal : refusals) {
       all.add(refusal);
     }
-    return with(
-        new Policy<>(
-            policy.retry,
-            policy.undoRetry,
-            policy.timeout,
-            policy.lock,
-            policy.lockWait,
-            Set.copyOf(all),
-            policy.slots));
+    return with(copy -> copy.refusals = Set.copyOf(all));
   }
 
   /**
@@ -288,28 +237,25 @@ public final class Step<I, R> {
    */
   public Step<I, R> atMost(int calls) {
 
-    return with(
-        new Policy<>(
-            policy.retry,
-            policy.undoRetry,
-            policy.timeout,
-            policy.lock,
-            policy.lockWait,
-            policy.refusals,
-            Optional.of(new CallLimit(calls))));
+    return with(copy -> copy.slots = Optional.of(new CallLimit(calls)));
   }
 
   Optional<CallLimit> slots() {
     return policy.slots;
   }
 
-  /** The attempts that the action has after this answer. */
-  @SuppressWarnings("ReferenceEquality") // An equal one that the application has set is no default.
-  Retry retryAfter(Verdict.Unknown answer) {
-    return answer.isInProgress() && policy.retry == ACTION_RETRY ? PATIENT_RETRY : policy.retry;
+  /** Declares that the action's results are encoded here, by the step's codec. */
+  Step<I, R> encodingItsResult() {
+    return with(copy -> copy.encodesResult = true);
   }
 
-  private Step<I, R> with(Policy<I> changed) {
+  boolean encodesResult() {
+    return policy.encodesResult;
+  }
+
+  private Step<I, R> with(Consumer<StepPolicy<I>> change) {
+    StepPolicy<I> changed = policy.copy(policy.lock);
+    change.accept(changed);
     return new Step<>(name, kind, codec, action, compensation, changed);
   }
 
@@ -336,14 +282,7 @@ public final class Step<I, R> {
         undo == null
             ? null
             : (c, outer, result) -> undo.run(nesting.inside(c), nesting.input(c, outer), result),
-        new Policy<>(
-            policy.retry,
-            policy.undoRetry,
-            policy.timeout,
-            null,
-            policy.lockWait,
-            policy.refusals,
-            policy.slots));
+        policy.copy(null));
   }
 
   /** The step's name in the log, unique within a saga. */
@@ -374,6 +313,11 @@ public final class Step<I, R> {
   /** See {@link #timeout(Duration)}. */
   public Duration timeout() {
     return policy.timeout;
+  }
+
+  /** See {@link #patience(Duration)}. */
+  public Duration patience() {
+    return policy.patience;
   }
 
   /** See {@link #lock(Function, Duration)}. */
@@ -412,6 +356,11 @@ public final class Step<I, R> {
   /** Whether the step takes a lock. */
   public boolean locks() {
     return policy.lock != null;
+  }
+
+  /** Decodes a stored result. A step that no longer returns anything ignores it. */
+  Optional<R> decode(byte[] result) {
+    return codec == Codec.nothing() ? Optional.empty() : Optional.ofNullable(codec.decode(result));
   }
 
   Verdict act(StepContext context, I input) throws Exception {

@@ -1,5 +1,7 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.CrashCount;
+import io.quorate.core.internal.tx.Deferral;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param mayHaveRun whether an attempt was made whose outcome was not known
  * @param wasCalled whether the participant may know the key of its action; false for an enlisted
  *     saga that is taken up for the first time
+ * @param deferral its calls that used up no attempt; kept in memory only
+ * @param crashes its calls during which the process stopped
  */
 record StepState(
     Status status,
@@ -24,9 +28,11 @@ record StepState(
     String detail,
     boolean locked,
     boolean mayHaveRun,
-    boolean wasCalled) {
+    boolean wasCalled,
+    Deferral deferral,
+    CrashCount crashes) {
 
-  static final StepState NEW = new StepState(Status.IDLE, 0, null, null, "", false, false, false);
+  static final StepState NEW = new StepState(Status.IDLE, 0, null, "", false, false, false);
 
   enum Status {
     /** No answer yet. Whether it is running is known by {@link SagaState} only. */
@@ -43,6 +49,33 @@ record StepState(
     PARKED_UNDO,
     /** The participant did the opposite of what was asked. */
     CONFLICT
+  }
+
+  /** A step that waits for no time and has no call on record. */
+  StepState(
+      Status status,
+      int attempts,
+      byte @Nullable [] result,
+      String detail,
+      boolean locked,
+      boolean mayHaveRun,
+      boolean wasCalled) {
+    this(
+        status,
+        attempts,
+        null,
+        result,
+        detail,
+        locked,
+        mayHaveRun,
+        wasCalled,
+        Deferral.NONE,
+        CrashCount.NONE);
+  }
+
+  /** Whether every call of its action so far was rejected before it was sent. */
+  boolean isUnsent() {
+    return !wasCalled && deferral.isUnsent();
   }
 
   boolean is(Status asked) {
@@ -74,31 +107,72 @@ record StepState(
   }
 
   StepState to(Status next, String why) {
-    return new StepState(next, 0, null, result, why, locked, mayHaveRun, wasCalled);
+    return new StepState(next, 0, result, why, locked, mayHaveRun, wasCalled || deferral.wasSent());
   }
 
   StepState done(byte @Nullable [] value) {
-    return new StepState(Status.DONE, 0, null, value, "", locked, mayHaveRun, wasCalled);
+    return new StepState(Status.DONE, 0, value, "", locked, mayHaveRun, wasCalled);
   }
 
   StepState tried(int attempt, Instant next, String cause) {
-    return new StepState(status, attempt, next, result, cause, locked, true, true);
+    return new StepState(
+        status,
+        attempt,
+        next,
+        result,
+        cause,
+        locked,
+        true,
+        true,
+        Deferral.afterAttempt(cause),
+        crashes.after(cause));
   }
 
   StepState asked(boolean isFirstStart) {
     return new StepState(
-        status, attempts, retryAt, result, detail, locked, true, wasCalled || !isFirstStart);
+        status,
+        attempts,
+        retryAt,
+        result,
+        detail,
+        locked,
+        true,
+        wasCalled || !isFirstStart,
+        deferral,
+        crashes);
   }
 
   StepState parked(Status next, int attempted, String why) {
-    return new StepState(next, attempted, null, result, why, locked, true, true);
+    return new StepState(next, attempted, result, why, locked, true, true);
   }
 
   StepState withLock() {
-    return new StepState(status, attempts, retryAt, result, detail, true, mayHaveRun, wasCalled);
+    return new StepState(
+        status, attempts, retryAt, result, detail, true, mayHaveRun, wasCalled, deferral, crashes);
   }
 
   StepState perhapsCalled() {
-    return new StepState(status, attempts, retryAt, result, detail, locked, mayHaveRun, true);
+    return new StepState(
+        status, attempts, retryAt, result, detail, locked, mayHaveRun, true, deferral, crashes);
+  }
+
+  StepState with(Deferral series, String cause) {
+    return new StepState(
+        status, attempts, retryAt, result, cause, locked, mayHaveRun, wasCalled, series, crashes);
+  }
+
+  /** This coordinator has made its last call, so that call was not cut off by a crash. */
+  StepState survived() {
+    return new StepState(
+        status,
+        attempts,
+        retryAt,
+        result,
+        detail,
+        locked,
+        mayHaveRun,
+        wasCalled,
+        deferral,
+        crashes.survived());
   }
 }

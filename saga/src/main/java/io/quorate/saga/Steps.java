@@ -2,8 +2,10 @@ package io.quorate.saga;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.UnstorableResultException;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.codec.PayloadException;
 
 /**
  * Makes steps for sagas with input {@code I}; see {@link Step#on(Class)}.
@@ -42,13 +44,14 @@ public final class Steps<I> {
     requireNonNull(action, "action");
     requireNonNull(compensation, "compensation");
     return compensatableCall(
-        name,
-        codec,
-        answering(codec, action),
-        (c, input, done) -> {
-          compensation.run(c, input, done);
-          return new Verdict.Ok(new byte[0]);
-        });
+            name,
+            codec,
+            answering(codec, action),
+            (c, input, done) -> {
+              compensation.run(c, input, done);
+              return new Verdict.Ok(new byte[0]);
+            })
+        .encodingItsResult();
   }
 
   /** The pivot, the step that decides. */
@@ -63,7 +66,7 @@ public final class Steps<I> {
 
   /** The pivot, the step that decides, with its own codec. */
   public <R> Step<I, R> pivot(String name, Codec<R> codec, Step.Action<I, R> action) {
-    return pivotCall(name, codec, answering(codec, action));
+    return pivotCall(name, codec, answering(codec, action)).encodingItsResult();
   }
 
   /** A step after the pivot. */
@@ -78,7 +81,7 @@ public final class Steps<I> {
 
   /** A step after the pivot, with its own codec. */
   public <R> Step<I, R> retriable(String name, Codec<R> codec, Step.Action<I, R> action) {
-    return retriableCall(name, codec, answering(codec, action));
+    return retriableCall(name, codec, answering(codec, action)).encodingItsResult();
   }
 
   /** A step that can be undone, by a participant that answers with a verdict. */
@@ -109,6 +112,13 @@ public final class Steps<I> {
   private static <I, R> Step.Call<I> answering(Codec<R> codec, Step.Action<I, R> action) {
     requireNonNull(codec, "codec");
     requireNonNull(action, "action");
-    return (c, input) -> new Verdict.Ok(codec.encode(action.run(c, input)));
+    return (c, input) -> {
+      R result = action.run(c, input);
+      try {
+        return new Verdict.Ok(codec.encode(result));
+      } catch (PayloadException unencodable) {
+        return new UnstorableResultException(unencodable).toVerdict();
+      }
+    };
   }
 }

@@ -42,6 +42,7 @@ final class Driven<I> {
   private final List<Outcome<byte[]>> told = new ArrayList<>();
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private long epoch = 1;
+  private boolean isSuspect;
 
   /** Which epoch wrote the last record. */
   private long lastEpoch;
@@ -164,6 +165,14 @@ final class Driven<I> {
     return takeUp();
   }
 
+  /** As {@link #crash}, for a saga that has outlived several coordinators without progress. */
+  Driven<I> crashRepeatedly() {
+    isSuspect = true;
+    crash(false);
+    isSuspect = false;
+    return this;
+  }
+
   /** The same coordinator forgets the saga and reads it again, as it does with one that sleeps. */
   Driven<I> putAside() {
     assertThat(out).as("nothing is out").isEmpty();
@@ -173,7 +182,10 @@ final class Driven<I> {
 
   private Driven<I> takeUp() {
     try {
-      settle(protocol.recover(recovery(), busy));
+      settle(
+          isSuspect
+              ? protocol.recoverSuspect(recovery(), busy)
+              : protocol.recover(recovery(), busy));
     } catch (UnreadableHistoryException unreadable) {
       throw new IllegalArgumentException(unreadable.getMessage(), unreadable);
     }

@@ -183,20 +183,6 @@ class ForwardTest {
   }
 
   @Test
-  void a_result_too_large_for_the_log_is_an_unknown_outcome() {
-    Step<Shop.Order, byte[]> big =
-        shop.steps.compensatable(
-            "big",
-            byte[].class,
-            (c, o) -> new byte[SagaProtocol.RESULT_BYTES_MAX + 1],
-            (c, o, r) -> {});
-    Driven<Shop.Order> saga = Driven.begin(shop.named("big").then(big).build(), ORDER);
-    saga.perform("big");
-    assertThat(saga.written()).containsExactly("STEP?");
-    assertThat(saga.standing().branches().getFirst().detail()).contains("4194305 bytes");
-  }
-
-  @Test
   void an_answer_that_cannot_be_read_is_an_unknown_outcome_and_never_becomes_a_fact() {
     Step<Shop.Order, Shop.Hold> page =
         shop.steps

@@ -81,10 +81,17 @@ class HttpServiceTest extends Running {
     assertThat(keys).hasSize(5).containsOnly("\"order/1#pay/TRY\"");
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"PIVOT", "COMPENSATABLE"})
-  void if_it_stays_the_saga_is_parked_also_after_a_retry(StepKind kind) throws Exception {
-    var saga = saga(1, pay(service(504), kind).retry(THRICE));
+  @Test
+  void if_it_outlasts_patience_and_attempts_a_compensatable_step_is_undone() throws Exception {
+    var pay = pay(service(504), StepKind.COMPENSATABLE).retry(THRICE).patience(Duration.ZERO);
+
+    assertThat(run(pay)).isInstanceOf(Outcome.Undone.class);
+    assertThat(keys).hasSize(3);
+  }
+
+  @Test
+  void if_it_outlasts_them_a_pivot_is_parked_also_after_a_retry() throws Exception {
+    var saga = saga(1, pay(service(504), StepKind.PIVOT).retry(THRICE).patience(Duration.ZERO));
     SagaCoordinator sagas = open(saga);
     assertThat(sagas.run(saga, ID, "lamp")).isInstanceOf(Outcome.Parked.class);
     sagas.operator().resolve(ID, new Resolution("pay", Resolution.Action.RETRY, "ann", "T-1"));

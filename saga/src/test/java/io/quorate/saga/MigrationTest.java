@@ -210,7 +210,7 @@ class MigrationTest {
     assertThatThrownBy(() -> saga.crash(true, changed))
         .hasMessageContaining("has run steps [hold]")
         .hasMessageContaining("raise the version");
-    SagaDefinition<Shop.Order> v2 = v2().then(shop.hold).build();
+    SagaDefinition<Shop.Order> v2 = v2().then(shop.hold).then(take).build();
     Driven<Shop.Order> newer = Driven.begin(v2, ORDER).perform("hold");
     assertThatThrownBy(() -> newer.crash(true, v1))
         .hasMessageContaining("follows version 2")

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.core.tx.machine.Standing;
 import io.quorate.core.tx.runtime.ReusedIdException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -121,5 +124,81 @@ class ReleaseTest extends Running {
     assertThat(sagas.run(saga, ID, "lamp")).isInstanceOf(Outcome.Done.class);
     assertThat(sagas.run(saga, ID, "lamp")).isInstanceOf(Outcome.Done.class);
     assertThatThrownBy(() -> sagas.run(saga, ID, "desk")).isInstanceOf(ReusedIdException.class);
+  }
+
+  record Hold(String shelf) {}
+
+  record HoldWithSite(String shelf, String site) {}
+
+  @Test
+  void an_ended_saga_keeps_its_outcome_whatever_is_deployed() throws Exception {
+    TxId declined = new TxId("order/declined");
+    var first =
+        saga(
+            1,
+            hold,
+            steps.pivot(
+                "pay",
+                (c, order) -> {
+                  if (order.equals("sofa")) {
+                    throw new Refusal("declined");
+                  }
+                }));
+    try (SagaCoordinator sagas = open(first)) {
+      sagas.run(first, ID, "lamp");
+      sagas.run(first, declined, "sofa");
+    }
+    var typed = Step.on(Hold.class).pivot("other", (c, order) -> {});
+    var retyped = SagaDefinition.named("order", 1, Hold.class).then(typed).build();
+    var renamed = SagaDefinition.named("invoice", 1, String.class).then(pay).build();
+
+    for (var release : List.of(saga(2, pay, ship), retyped, renamed)) {
+      try (SagaCoordinator sagas = open(release)) {
+        assertThat(sagas.outcome(ID)).containsInstanceOf(Outcome.Done.class);
+        assertThat(sagas.outcome(declined))
+            .contains(new Outcome.Undone<>(declined, "pay refused: declined"));
+        assertThat(sagas.operator().show(ID).orElseThrow().standing().branches())
+            .extracting(Standing.Branch::name)
+            .containsExactly("hold", "pay");
+        assertThat(sagas.cancel(ID, "too late").get().outcome()).isInstanceOf(Outcome.Done.class);
+      }
+    }
+    try (SagaCoordinator sagas = open(retyped)) {
+      assertThat(sagas.run(retyped, ID, new Hold("lamp"))).isInstanceOf(Outcome.Done.class);
+    }
+    var second = saga(2, pay, ship);
+    SagaCoordinator sagas = open(second);
+    assertThat(sagas.run(second, ID, "lamp")).isInstanceOf(Outcome.Done.class);
+    assertThatThrownBy(() -> sagas.run(second, ID, "desk")).isInstanceOf(ReusedIdException.class);
+    assertThat(shipping.getCount()).isEqualTo(1);
+  }
+
+  private <R> SagaDefinition<String> holding(Class<R> type, R held) {
+    var typed = steps.compensatable("hold", type, (c, order) -> held, (c, order, was) -> {});
+    return saga(1, typed, ship);
+  }
+
+  @Test
+  void a_saga_with_an_unreadable_result_is_skipped_until_the_rollback() throws Exception {
+    var before = holding(Hold.class, new Hold("A7"));
+    leaveShipping(before);
+
+    try (SagaCoordinator sagas = open(holding(HoldWithSite.class, new HoldWithSite("A7", "N")))) {
+      until(() -> !sagas.operator().setAside(null, 1).isEmpty());
+      assertThat(sagas.operator().setAside(null, 1).getFirst().why())
+          .contains("the result of hold cannot be read", "site");
+    }
+
+    assertThat(open(before).run(before, ID, "lamp")).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void a_step_that_no_longer_returns_a_result_ignores_the_stored_one() {
+    var before =
+        saga(1, steps.compensatable("hold", String.class, (c, o) -> "A7", (c, o, was) -> {}), pay);
+
+    var saga = Driven.begin(before, "lamp").perform("hold").crash(true, saga(1, hold, pay));
+
+    saga.reply("pay", Driven.NO).perform("~hold").told(Outcome.Undone.class);
   }
 }

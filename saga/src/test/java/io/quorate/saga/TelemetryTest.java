@@ -25,6 +25,7 @@ import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.core.tx.machine.TxEvent;
 import io.quorate.core.tx.remote.http.HttpParticipant;
 import io.quorate.core.tx.remote.http.TxHttp;
 import io.quorate.core.tx.runtime.RuntimeConfig;
@@ -44,6 +45,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a trace shows of sagas on a real log, by a real SDK. */
 @Timeout(300)
@@ -200,7 +203,7 @@ class TelemetryTest {
   }
 
   @Test
-  void a_saga_that_began_in_somebodys_transaction_runs_in_a_trace_of_its_own() throws Exception {
+  void a_saga_that_was_enlisted_outside_of_a_trace_runs_in_a_trace_of_its_own() throws Exception {
     JdbcDataSource database = new JdbcDataSource();
     database.setURL("jdbc:h2:mem:telemetry" + hashCode() + ";DB_CLOSE_DELAY=-1");
     CountDownLatch ran = new CountDownLatch(1);
@@ -228,9 +231,46 @@ class TelemetryTest {
           assertThat(sagas.run(saga, ID, ORDER)).isInstanceOf(Outcome.Done.class);
           SpanData tx = one("saga s");
           assertThat(tx.getParentSpanContext().isValid()).isFalse();
-          assertThat(tx.getAttributes().get(TxAttributes.RECOVERED)).isTrue();
+          assertThat(tx.getAttributes().get(TxAttributes.RECOVERED)).isNull();
           assertChild(one("try ship"), tx);
           assertChild(one("sql"), one("try ship"));
         });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_saga_that_the_coordinator_finds_in_the_log_is_started_in_its_callers_trace(
+      boolean isWithinTransaction) throws Exception {
+    var saga = shop.named("s").then(shop.hold).build();
+    JdbcDataSource database = new JdbcDataSource();
+    database.setURL("jdbc:h2:mem:traced" + isWithinTransaction + ";DB_CLOSE_DELAY=-1");
+    JdbcLogConfig config = JdbcLogConfig.builder(database).createTables(true).build();
+    List<TxEvent> events = new CopyOnWriteArrayList<>();
+    Span caller = tracer.spanBuilder("POST /orders").startSpan();
+
+    try (var log = JdbcTransactionLog.open(config);
+        var other = JdbcTransactionLog.open(config);
+        var holder = SagaCoordinator.open(log, traced.observedBy(events::add), saga);
+        var standby = SagaCoordinator.join(other, saga);
+        Connection request = database.getConnection()) {
+      try (var current = caller.makeCurrent()) {
+        assertThat(Span.current()).isEqualTo(caller);
+        if (isWithinTransaction) {
+          request.setAutoCommit(false);
+          holder.startWithin(saga, ID, ORDER, request);
+          request.commit();
+        } else {
+          standby.run(saga, ID, ORDER, Duration.ZERO);
+        }
+      }
+      caller.end();
+      Running.until(() -> events.stream().anyMatch(TxEvent.Ended.class::isInstance));
+      assertThat(holder.operator().show(ID).orElseThrow().decisions()).isEmpty();
+    }
+
+    assertChild(one("saga s"), one("POST /orders"));
+    assertChild(one("try hold"), one("saga s"));
+    assertThat(events).first().isInstanceOf(TxEvent.Began.class);
+    assertThat(events).noneMatch(TxEvent.Recovered.class::isInstance);
   }
 }

@@ -13,4 +13,7 @@ interface Backend {
    * @param held the answer of the branch's try; {@code null} where the caller does not know it
    */
   Verdict perform(BranchRef ref, byte[] input, byte @Nullable [] held) throws Exception;
+
+  /** Decodes what {@link #perform} would decode, and throws if that fails. */
+  default void requireReadable(byte[] input, byte @Nullable [] held) {}
 }

@@ -85,6 +85,11 @@ final class JdbcBackend implements Backend {
   }
 
   @Override
+  public void requireReadable(byte[] input, byte @Nullable [] held) {
+    code.requireReadable(input, held);
+  }
+
+  @Override
   public Verdict perform(BranchRef ref, byte[] input, byte @Nullable [] held) throws Exception {
     if (ref.phase() != Phase.TRY) {
       // Without the answer of the try, the row has to be read first.
@@ -142,6 +147,13 @@ final class JdbcBackend implements Backend {
       answer = code.run(ref, input, null, null);
     } catch (Refusal refusal) {
       return refusedElsewhere(ref, refusal, isSame(row, attempt));
+    } catch (RuntimeException failed) {
+      Verdict.Unknown verdict = Verdict.Unknown.of(failed);
+      if (!verdict.isNotSent()) {
+        throw failed;
+      }
+      // Repeated like any call that was not sent, but the row is open and needs a cancel.
+      return Verdict.Unknown.inProgress(verdict.cause());
     }
     // A cancel may have run meanwhile, and found nothing to undo.
     Verdict still = barrier.execute(dataSource, ref, connection -> attempt);

@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
 record LocalBackend(Payloads<?, ?> code) implements Backend {
 
   @Override
+  public void requireReadable(byte[] input, byte @Nullable [] held) {
+    code.requireReadable(input, held);
+  }
+
+  @Override
   public Verdict perform(BranchRef ref, byte[] input, byte @Nullable [] held) throws Exception {
     try {
       return new Verdict.Ok(code.run(ref, input, held, null));

@@ -2,15 +2,18 @@ package io.quorate.tcc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.Deferral;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.commitment.BranchPlan;
 import io.quorate.core.tx.commitment.Terms;
 import io.quorate.core.tx.remote.BranchHandler;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -38,10 +41,11 @@ public final class Participant<I, R> {
   private final Backend backend;
   private final boolean asks;
   private final Optional<CallLimit> slots;
+  private final Duration patience;
 
   Participant(
       String name, Codec<I> input, Codec<R> answer, Terms terms, Backend backend, boolean asks) {
-    this(name, input, answer, terms, backend, asks, Optional.empty());
+    this(name, input, answer, terms, backend, asks, Optional.empty(), Deferral.PATIENCE);
   }
 
   private Participant(
@@ -51,7 +55,8 @@ public final class Participant<I, R> {
       Terms terms,
       Backend backend,
       boolean asks,
-      Optional<CallLimit> slots) {
+      Optional<CallLimit> slots,
+      Duration patience) {
     this.name = name;
     this.input = input;
     this.answer = answer;
@@ -59,6 +64,7 @@ public final class Participant<I, R> {
     this.backend = backend;
     this.asks = asks;
     this.slots = slots;
+    this.patience = patience;
   }
 
   /**
@@ -104,7 +110,7 @@ public final class Participant<I, R> {
    */
   public Participant<I, R> on(Terms others) {
     return new Participant<>(
-        name, input, answer, requireNonNull(others, "others"), backend, asks, slots);
+        name, input, answer, requireNonNull(others, "others"), backend, asks, slots, patience);
   }
 
   /**
@@ -113,7 +119,7 @@ public final class Participant<I, R> {
    * TccConfig#leased} accept only such participants.
    */
   public Participant<I, R> asking() {
-    return new Participant<>(name, input, answer, terms, backend, true, slots);
+    return new Participant<>(name, input, answer, terms, backend, true, slots, patience);
   }
 
   /**
@@ -124,7 +130,22 @@ public final class Participant<I, R> {
    */
   public Participant<I, R> atMost(int calls) {
     return new Participant<>(
-        name, input, answer, terms, backend, asks, Optional.of(new CallLimit(calls)));
+        name, input, answer, terms, backend, asks, Optional.of(new CallLimit(calls)), patience);
+  }
+
+  /**
+   * The same with another patience: how long calls that were {@linkplain Verdict.Unknown#notSent
+   * not sent}, or that find an earlier one {@linkplain Verdict.Unknown#inProgress in progress}, are
+   * repeated without using up an attempt. The transaction's timeout still applies. Default 1
+   * minute; 0 to 30 days.
+   */
+  public Participant<I, R> patience(Duration time) {
+    Duration checked = Deferral.requirePatience("participant " + name, time);
+    return new Participant<>(name, input, answer, terms, backend, asks, slots, checked);
+  }
+
+  Duration patience() {
+    return patience;
   }
 
   Optional<CallLimit> slots() {

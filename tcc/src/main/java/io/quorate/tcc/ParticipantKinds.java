@@ -2,6 +2,7 @@ package io.quorate.tcc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.Barrier;
@@ -9,6 +10,7 @@ import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.commitment.Terms;
 import io.quorate.core.tx.remote.http.HttpParticipant;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The kinds of participants: each method completes a description started by {@link
@@ -86,7 +88,19 @@ public final class ParticipantKinds<I, R> {
   public Participant<I, R> calls(BranchCall<I> call) {
     requireNonNull(call, "call");
     return of(
-        (ref, body, held) -> checked(ref.phase(), call.perform(ref, input.decode(body))), false);
+        new Backend() {
+          @Override
+          public Verdict perform(BranchRef ref, byte[] body, byte @Nullable [] held)
+              throws Exception {
+            return checked(ref.phase(), call.perform(ref, input.decode(body)));
+          }
+
+          @Override
+          public void requireReadable(byte[] body, byte @Nullable [] held) {
+            I unused = input.decode(body);
+          }
+        },
+        false);
   }
 
   /**

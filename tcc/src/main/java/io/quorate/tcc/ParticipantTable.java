@@ -1,11 +1,13 @@
 package io.quorate.tcc;
 
+import io.quorate.core.internal.tx.StoredInputs;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.commitment.BranchPlan;
 import io.quorate.core.tx.commitment.Participants;
 import io.quorate.core.tx.commitment.Terms;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -72,13 +74,23 @@ final class ParticipantTable implements Participants {
   }
 
   @Override
+  public Duration patience(String participant) {
+    return get(participant).patience();
+  }
+
+  @Override
+  public void requireReadable(BranchPlan branch, byte @Nullable [] held) {
+    get(branch.participant()).backend().requireReadable(branch.input(), held);
+  }
+
+  @Override
   public Optional<CallLimit> slots(String participant) {
     return get(participant).slots();
   }
 
   @Override
   public boolean isSameInput(String participant, byte[] first, byte[] second) {
-    return get(participant).input().isSame(first, second);
+    return StoredInputs.isRepeated(get(participant).input(), first, second);
   }
 
   @Override

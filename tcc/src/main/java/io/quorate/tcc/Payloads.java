@@ -1,9 +1,11 @@
 package io.quorate.tcc;
 
+import io.quorate.core.internal.tx.UnstorableResultException;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.barrier.SqlChanges;
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.codec.PayloadException;
 import java.sql.Connection;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -19,7 +21,7 @@ record Payloads<I, R>(Codec<I> input, Codec<R> answer, Resource<I, R> resource) 
     I typed = input.decode(bytes);
     TccCall<R> call = call(ref, held, connection);
     return switch (ref.phase()) {
-      case TRY -> bounded(answer.encode(resource.reserve(call, typed)));
+      case TRY -> encoded(resource.reserve(call, typed));
       case CONFIRM -> {
         resource.confirm(call, typed);
         yield NOTHING;
@@ -51,15 +53,29 @@ record Payloads<I, R>(Codec<I> input, Codec<R> answer, Resource<I, R> resource) 
     SqlChanges changes = code.changes(ref.phase(), call, typed);
     return Optional.of(
         ref.phase() == Phase.TRY
-            ? changes.answering(
-                kept.apply(bounded(answer.encode(code.resource().answer(call, typed)))))
+            ? changes.answering(kept.apply(encoded(code.resource().answer(call, typed))))
             : changes);
+  }
+
+  void requireReadable(byte[] bytes, byte @Nullable [] held) {
+    Object unused = input.decode(bytes);
+    if (held != null) {
+      unused = answer.decode(held);
+    }
+  }
+
+  private byte[] encoded(R value) {
+    try {
+      return bounded(answer.encode(value));
+    } catch (PayloadException unencodable) {
+      throw new UnstorableResultException(unencodable);
+    }
   }
 
   /** All answers of a transaction share one record. */
   static byte[] bounded(byte[] answer) {
     if (answer.length > Participant.ANSWER_BYTES_MAX) {
-      throw new IllegalArgumentException(
+      throw new UnstorableResultException(
           "answer: %d bytes (expected: <= %d)"
               .formatted(answer.length, Participant.ANSWER_BYTES_MAX));
     }

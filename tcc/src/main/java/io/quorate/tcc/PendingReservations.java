@@ -1,5 +1,7 @@
 package io.quorate.tcc;
 
+import io.quorate.core.internal.tx.Deferral;
+import io.quorate.core.internal.tx.UnstorableResultException;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
@@ -99,9 +101,11 @@ final class PendingReservations implements TxObserver {
       case Verdict.No(String reason) -> letGo(branches, scope, branch + " refused: " + reason);
       case Verdict.Conflict(String fact) ->
           letGo(branches, scope, branch + " is in conflict: " + fact);
-      case Verdict.Unknown(String cause) -> {
-        if (!reserving.terms.tries().allowsAfter(ref.attempt())) {
-          letGo(branches, scope, branch + " has no known outcome: " + cause);
+      case Verdict.Unknown unknown -> {
+        boolean isLast = !reserving.terms.tries().allowsAfter(ref.attempt());
+        if (UnstorableResultException.isReportedBy(unknown)
+            || (isLast && !Deferral.appliesTo(unknown))) {
+          letGo(branches, scope, branch + " has no known outcome: " + unknown.cause());
         }
       }
       case Verdict.Ongoing ongoing -> {}

@@ -300,14 +300,14 @@ public final class TccCoordinator implements AutoCloseable {
       throws LogFullException {
     try {
       if (Thread.currentThread().isInterrupted()) {
-        return new Outcome.Pending<>(id, Outcome.Direction.UNDECIDED, List.of());
+        return waiting(id);
       }
       return answer.get(timeout.plus(config.patience()).toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException notYet) {
       return known(id);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return new Outcome.Pending<>(id, Outcome.Direction.UNDECIDED, List.of());
+      return waiting(id);
     } catch (ExecutionException failed) {
       switch (failed.getCause()) {
         case LogFullException full -> throw full;
@@ -324,12 +324,21 @@ public final class TccCoordinator implements AutoCloseable {
    * for.
    */
   private Outcome<byte[]> known(TxId id) {
-    Outcome<byte[]> unknown = new Outcome.Pending<>(id, Outcome.Direction.UNDECIDED, List.of());
+    Outcome<byte[]> unknown = waiting(id);
     try {
       return runtime.outcome(id).orElse(unknown);
     } catch (LogUnavailableException | IllegalStateException away) {
       return unknown;
     }
+  }
+
+  /** The calls in flight, from memory. The direction is left open: it may not be durable yet. */
+  private Outcome<byte[]> waiting(TxId id) {
+    List<String> calls =
+        runtime.pending(id) instanceof Outcome.Pending<byte[]> pending
+            ? pending.waitingFor()
+            : List.of();
+    return new Outcome.Pending<>(id, Outcome.Direction.UNDECIDED, calls);
   }
 
   private static <T> Outcome<T> decoded(Outcome<byte[]> outcome, Function<byte[], T> decode) {

@@ -2,6 +2,7 @@ package io.quorate.twopc;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.quorate.core.internal.DetachedThreads;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
@@ -56,7 +57,7 @@ final class Ending {
           1,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
-          Thread.ofPlatform().daemon().name("quorate-twopc-commit-", 0).factory());
+          DetachedThreads.of(Thread.ofPlatform().daemon().name("quorate-twopc-commit-", 0)));
 
   Ending(
       TransactionRuntime runtime,

@@ -55,7 +55,8 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
   private static final String SCOPE = "io.quorate.core";
 
   private static final Pattern CLASS_NAME =
-      Pattern.compile("([a-z][\\w.]{0,200}\\.[A-Z][\\w$]{0,200})(:|$)");
+      Pattern.compile(
+          "(?:rejected before it was sent: )?([a-z][\\w.]{0,200}\\.[A-Z][\\w$]{0,200})(:|$)");
 
   private final Tracer tracer;
   private final Meter meter;

@@ -1,5 +1,6 @@
 package io.quorate.core.time;
 
+import io.quorate.core.internal.DetachedThreads;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -13,7 +14,7 @@ final class SystemTimers implements Timers {
   SystemTimers(String name) {
     scheduler =
         new ScheduledThreadPoolExecutor(
-            1, task -> Thread.ofPlatform().daemon().name(name).unstarted(task));
+            1, DetachedThreads.of(Thread.ofPlatform().daemon().name(name)));
     scheduler.setRemoveOnCancelPolicy(true);
     scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }

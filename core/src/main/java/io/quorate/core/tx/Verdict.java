@@ -58,6 +58,8 @@ public sealed interface Verdict {
    */
   record Unknown(String cause) implements Verdict {
     private static final String IN_PROGRESS = "an earlier call may still be in progress: ";
+    private static final String NOT_SENT = "rejected before it was sent: ";
+    private static final int CAUSES_MAX = 10;
     private static final Pattern RETRY_AFTER = Pattern.compile(" \\(retry after (\\d{1,4}) s\\)$");
 
     public Unknown {
@@ -65,8 +67,8 @@ public sealed interface Verdict {
     }
 
     /**
-     * The participant may still be working on an earlier attempt, so a saga must not undo the step.
-     * The cause says so.
+     * The participant may still be working on an earlier attempt. The call is repeated without
+     * using up an attempt, within the patience of its step or participant.
      */
     public static Unknown inProgress(String cause) {
       return new Unknown(IN_PROGRESS + cause);
@@ -75,6 +77,30 @@ public sealed interface Verdict {
     /** Whether it was made by {@link #inProgress}. */
     public boolean isInProgress() {
       return cause.startsWith(IN_PROGRESS);
+    }
+
+    /**
+     * The call was rejected on this side, before any effect. It is repeated without using up an
+     * attempt, within the patience of its step or participant.
+     */
+    public static Unknown notSent(String cause) {
+      return new Unknown(NOT_SENT + cause);
+    }
+
+    /** Whether it was made by {@link #notSent}. */
+    public boolean isNotSent() {
+      return cause.startsWith(NOT_SENT);
+    }
+
+    /** The verdict for an exception: {@link #notSent} if it, or a cause, is {@link NotSent}. */
+    public static Unknown of(Throwable thrown) {
+      Throwable each = thrown;
+      for (int depth = 0; each != null && depth < CAUSES_MAX; depth++, each = each.getCause()) {
+        if (each instanceof NotSent) {
+          return notSent(each.toString());
+        }
+      }
+      return new Unknown(thrown.toString());
     }
 
     /**

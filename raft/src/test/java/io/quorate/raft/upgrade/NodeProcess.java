@@ -2,6 +2,7 @@ package io.quorate.raft.upgrade;
 
 import io.quorate.harness.ChildProcess;
 import io.quorate.harness.Command;
+import io.quorate.harness.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,9 @@
 package io.quorate.raft.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.harness.Release;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -27,7 +29,8 @@ final class RollingUpgradeTest {
   @TempDir Path directory;
 
   static List<Release> earlier() throws IOException, URISyntaxException {
-    return Release.earlier();
+    assumeTrue(Release.areAvailable(), Release.UNAVAILABLE);
+    return Release.earlier(UpgradeNode.class);
   }
 
   private interface Step {

@@ -3,6 +3,7 @@ package io.quorate.raft.upgrade;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.harness.Ports;
+import io.quorate.harness.Release;
 import io.quorate.raft.core.Starts;
 import io.quorate.raft.storage.StoredStarts;
 import java.io.IOException;

@@ -1,6 +1,4 @@
-package io.quorate.raft.upgrade;
-
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+package io.quorate.harness;
 
 import java.io.File;
 import java.io.IOException;
@@ -12,30 +10,39 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The classes with which a node runs.
+ * The classes with which a process runs: those under test, or those of an earlier release.
  *
  * @param name for messages
- * @param classPath with {@link UpgradeNode} and all that it needs
+ * @param classPath with the test's main class and all that it needs
  */
-record Release(String name, String classPath) {
+public record Release(String name, String classPath) {
+  /** The reason for skipping a test unless earlier releases {@link #areAvailable}. */
+  public static final String UNAVAILABLE =
+      "earlier releases are not here: run with -Dquorate.released=FOLDER that holds"
+          + " RELEASE/jars/quorate-*.jar";
+
+  private static final String FOLDER = "quorate.released";
+
+  /** Whether the folder of earlier releases was given. */
+  public static boolean areAvailable() {
+    return !System.getProperty(FOLDER, "").isBlank();
+  }
 
   /** The classes under test. */
-  static Release current() {
+  public static Release current() {
     return new Release("this release", System.getProperty("java.class.path"));
   }
 
-  /** The releases in the folder {@code quorate.released}; skips the test where there are none. */
-  static List<Release> earlier() throws IOException, URISyntaxException {
-    String folder = System.getProperty("quorate.released", "");
-    assumeTrue(
-        !folder.isBlank(),
-        "earlier releases are not here: run with -Dquorate.released=FOLDER that holds"
-            + " RELEASE/jars/quorate-*.jar");
+  /**
+   * The releases in the folder {@code quorate.released}, each with the classes beside {@code main}.
+   */
+  public static List<Release> earlier(Class<?> main) throws IOException, URISyntaxException {
+    String folder = System.getProperty(FOLDER);
     List<Release> found = new ArrayList<>();
     try (Stream<Path> releases = Files.list(Path.of(folder))) {
       for (Path release : releases.sorted().toList()) {
         if (Files.isDirectory(release.resolve("jars"))) {
-          found.add(of(release));
+          found.add(of(release, main));
         }
       }
     }
@@ -46,14 +53,12 @@ record Release(String name, String classPath) {
   }
 
   /** The jars of a release, and in place of today's modules only the classes of these tests. */
-  private static Release of(Path release) throws IOException, URISyntaxException {
+  private static Release of(Path release, Class<?> main) throws IOException, URISyntaxException {
     List<String> path = new ArrayList<>();
     try (Stream<Path> jars = Files.list(release.resolve("jars"))) {
       jars.map(Path::toString).sorted().forEach(path::add);
     }
-    path.add(
-        Path.of(UpgradeNode.class.getProtectionDomain().getCodeSource().getLocation().toURI())
-            .toString());
+    path.add(Path.of(main.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
       String file = Path.of(entry).getFileName().toString();
       if (file.endsWith(".jar") && !file.startsWith("quorate-")) {

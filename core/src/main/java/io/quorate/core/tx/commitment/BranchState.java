@@ -1,5 +1,7 @@
 package io.quorate.core.tx.commitment;
 
+import io.quorate.core.internal.tx.CrashCount;
+import io.quorate.core.internal.tx.Deferral;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.machine.Call;
 import java.time.Instant;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param detail the last thing heard, for people
  * @param doubtful whether a try with an unknown outcome may still arrive
  * @param unwritten whether it has done what was decided, and no record says so
+ * @param deferral its calls that used up no attempt
+ * @param crashes its calls during which the process stopped
  */
 record BranchState(
     BranchPlan plan,
@@ -26,7 +30,9 @@ record BranchState(
     byte @Nullable [] result,
     String detail,
     boolean doubtful,
-    boolean unwritten) {
+    boolean unwritten,
+    Deferral deferral,
+    CrashCount crashes) {
 
   enum Status {
     /** Its try is running, or about to be called. */
@@ -51,8 +57,37 @@ record BranchState(
     CANCEL_CONFLICT
   }
 
+  /** A branch in a new phase. */
+  private BranchState(
+      BranchPlan plan,
+      Status status,
+      int attempts,
+      @Nullable Call call,
+      byte @Nullable [] result,
+      String detail,
+      boolean doubtful,
+      boolean unwritten) {
+    this(
+        plan,
+        status,
+        attempts,
+        null,
+        call,
+        result,
+        detail,
+        doubtful,
+        unwritten,
+        Deferral.NONE,
+        CrashCount.NONE);
+  }
+
   static BranchState of(BranchPlan plan) {
-    return new BranchState(plan, Status.ASKED, 0, null, null, null, "", false, false);
+    return new BranchState(plan, Status.ASKED, 0, null, null, "", false, false);
+  }
+
+  /** Whether every call of its try so far was rejected before it was sent. */
+  boolean isUnsent() {
+    return status == Status.ASKED && call == null && !doubtful && deferral.isUnsent();
   }
 
   boolean is(Status asked) {
@@ -89,44 +124,81 @@ record BranchState(
 
   /** Another status, in which nothing was tried yet. */
   BranchState to(Status next, String why) {
-    return new BranchState(plan, next, 0, null, call, result, why, doubtful, false);
+    return new BranchState(plan, next, 0, call, result, why, doubtful, false);
   }
 
   BranchState called(@Nullable Call now) {
-    return new BranchState(plan, status, attempts, null, now, result, detail, doubtful, unwritten);
+    return new BranchState(
+        plan, status, attempts, null, now, result, detail, doubtful, unwritten, deferral, crashes);
   }
 
   BranchState with(byte[] answer) {
     return new BranchState(
-        plan, status, attempts, notBefore, call, answer, detail, doubtful, unwritten);
+        plan, status, attempts, notBefore, call, answer, detail, doubtful, unwritten, deferral,
+        crashes);
   }
 
   /** An attempt had an unknown outcome. */
   BranchState tried(int made, Instant next, String cause) {
     return new BranchState(
-        plan, status, made, next, call, result, cause, doubtful || phase() == Phase.TRY, unwritten);
+        plan,
+        status,
+        made,
+        next,
+        call,
+        result,
+        cause,
+        doubtful || phase() == Phase.TRY,
+        unwritten,
+        Deferral.afterAttempt(cause),
+        crashes.after(cause));
+  }
+
+  /** A call used up no attempt, and is repeated at {@code next}. */
+  BranchState deferred(Deferral series, @Nullable Instant next, String cause) {
+    boolean mayHold = doubtful || (phase() == Phase.TRY && series.wasSent());
+    return new BranchState(
+        plan, status, attempts, next, call, result, cause, mayHold, unwritten, series, crashes);
+  }
+
+  /** This coordinator has made its last call, so that call was not cut off by a crash. */
+  BranchState survived() {
+    return new BranchState(
+        plan,
+        status,
+        attempts,
+        notBefore,
+        call,
+        result,
+        detail,
+        doubtful,
+        unwritten,
+        deferral,
+        crashes.survived());
   }
 
   /** An earlier coordinator has called it, with an unknown outcome. */
   BranchState askedBefore() {
     return new BranchState(
-        plan, status, attempts, notBefore, call, result, detail, true, unwritten);
+        plan, status, attempts, notBefore, call, result, detail, true, unwritten, deferral,
+        crashes);
   }
 
   /** It has done what was decided. */
   BranchState delivered(boolean written) {
     Status done = phase() == Phase.CONFIRM ? Status.CONFIRMED : Status.CANCELLED;
-    return new BranchState(plan, done, 0, null, call, result, "", doubtful, !written);
+    return new BranchState(plan, done, 0, call, result, "", doubtful, !written);
   }
 
   BranchState written() {
     return new BranchState(
-        plan, status, attempts, notBefore, call, result, detail, doubtful, false);
+        plan, status, attempts, notBefore, call, result, detail, doubtful, false, deferral,
+        crashes);
   }
 
   BranchState parked(int attempted, String why) {
     Status parked = phase() == Phase.CONFIRM ? Status.CONFIRM_PARKED : Status.CANCEL_PARKED;
-    return new BranchState(plan, parked, attempted, null, call, result, why, doubtful, false);
+    return new BranchState(plan, parked, attempted, call, result, why, doubtful, false);
   }
 
   BranchState conflicted(String fact) {

@@ -1,10 +1,12 @@
 package io.quorate.core.tx.commitment;
 
+import io.quorate.core.internal.tx.UnstorableResultException;
 import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.codec.PayloadException;
 import io.quorate.core.tx.commitment.BranchState.Status;
 import io.quorate.core.tx.commitment.CommitmentState.Course;
 import io.quorate.core.tx.commitment.CommitmentState.Staging;
@@ -135,12 +137,17 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
       for (LogRecord record : recovery.history()) {
         facts(record).forEach(ledger::apply);
       }
-      for (BranchState branch : ledger.branches) {
-        Terms unused = participants.terms(branch.plan().participant());
+      if (!ledger.isEnded()) {
+        for (BranchState branch : ledger.branches) {
+          Terms unused = participants.terms(branch.plan().participant());
+        }
       }
     } catch (IllegalArgumentException odd) {
       throw new UnreadableHistoryException(
           "transaction %s: %s".formatted(last.tx(), odd.getMessage()));
+    }
+    if (!recovery.afterCrash()) {
+      ledger.branches.replaceAll(BranchState::survived);
     }
     boolean parked = last.kind() == LogRecord.Kind.PARK;
     return new TransitionBuilder(
@@ -155,6 +162,21 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
         recovery.now());
   }
 
+  @Override
+  public void requireReadable(CommitmentState state) throws UnreadableHistoryException {
+    for (BranchState branch : state.branches()) {
+      try {
+        if (!state.isEnded() && !branch.isOver()) {
+          participants.requireReadable(branch.plan(), branch.result());
+        }
+      } catch (PayloadException unreadable) {
+        throw new UnreadableHistoryException(
+            "transaction %s: the input or answer of %s cannot be read: %s"
+                .formatted(state.tx(), branch.plan().name(), unreadable.getMessage()));
+      }
+    }
+  }
+
   /**
    * A recovering coordinator does not know what the branches answered; an undecided transaction can
    * only be cancelled, unless the branches themselves may have decided (staging): then they are
@@ -163,7 +185,29 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
   @Override
   public Transition<CommitmentState> recover(Recovery recovery, Map<String, TxId> busyLocks)
       throws UnreadableHistoryException {
+    return resume(read(recovery), recovery);
+  }
+
+  @Override
+  public Transition<CommitmentState> recoverSuspect(Recovery recovery, Map<String, TxId> busyLocks)
+      throws UnreadableHistoryException {
     TransitionBuilder turn = read(recovery);
+    turn.isSuspect = true;
+    return resume(turn, recovery);
+  }
+
+  @Override
+  public Transition<CommitmentState> interrupted(CommitmentState state, Call call, Instant now) {
+    BranchState branch = state.branch(call.ref().branch());
+    if (branch == null || !branch.crashes().isCounting()) {
+      return Transition.stay(state);
+    }
+    TransitionBuilder turn = new TransitionBuilder(participants, registration, state, now);
+    turn.returned(branch);
+    return turn.finish();
+  }
+
+  private Transition<CommitmentState> resume(TransitionBuilder turn, Recovery recovery) {
     if (!turn.ledger.isEnded()) {
       turn.emit(new TxEvent.Recovered(turn.tx, id, recovery.history().size()));
       if (turn.ledger.course == Course.OPEN) {
@@ -351,7 +395,9 @@ public final class Commitment implements TransactionProtocol<CommitmentState> {
         Thread.currentThread().interrupt();
       }
       failed.accept(thrown);
-      return new Verdict.Unknown(thrown.toString());
+      return thrown instanceof UnstorableResultException unstorable
+          ? unstorable.toVerdict()
+          : Verdict.Unknown.of(thrown);
     }
   }
 }

@@ -1,8 +1,10 @@
 package io.quorate.core.tx.commitment;
 
+import io.quorate.core.internal.tx.Deferral;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Verdict;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,19 @@ public interface Participants {
    *     a try
    */
   Verdict perform(BranchRef ref, BranchPlan branch, byte @Nullable [] held) throws Exception;
+
+  /** How long calls that were not sent, or are in progress, use up no attempt. Pure. */
+  default Duration patience(String participant) {
+    return Deferral.PATIENCE;
+  }
+
+  /**
+   * Checks that the participant's code can decode what is stored for a branch. Pure.
+   *
+   * @param held as in {@link #perform}
+   * @throws io.quorate.core.tx.codec.PayloadException if it cannot; the transaction is skipped
+   */
+  default void requireReadable(BranchPlan branch, byte @Nullable [] held) {}
 
   /** Bounds the calls to a participant: each takes a slot. */
   default Optional<CallLimit> slots(String participant) {

@@ -1,5 +1,7 @@
 package io.quorate.core.tx.commitment;
 
+import io.quorate.core.internal.tx.Deferral;
+import io.quorate.core.internal.tx.UnstorableResultException;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Verdict;
@@ -20,6 +22,9 @@ import java.time.Duration;
  *   Ongoing     ask again                       ask again
  * </pre>
  *
+ * <p>A call that was not sent, or finds an earlier one in progress, is a {@link Deferral}. A try
+ * whose result cannot be stored is not retried.
+ *
  * <p>A branch that is to be cancelled while a try is under way is cancelled once that has answered
  * or run out of time, unless it had no effect for certain.
  */
@@ -37,17 +42,46 @@ final class Replies {
   }
 
   /** Takes an answer to a call that is awaited. */
-  void take(int at, Call call, Verdict verdict) {
-    turn.emit(new TxEvent.Answered(turn.tx, call.ref(), verdict));
-    BranchState branch = turn.ledger.branches.get(at).called(null);
-    turn.ledger.branches.set(at, branch);
-    if (call.ref().phase() != Phase.TRY) {
-      delivered(at, branch, call, verdict);
-    } else if (branch.is(Status.ASKED)) {
-      tried(at, branch, call, verdict);
-    } else {
-      late(at, branch, verdict);
+  void take(int at, Call call, Verdict answer) {
+    set(at, turn.ledger.branches.get(at).called(null));
+    turn.returned(turn.ledger.branches.get(at));
+    boolean isLate = call.ref().phase() == Phase.TRY && !branch(at).is(Status.ASKED);
+    Verdict verdict = answer;
+    if (!isLate && answer instanceof Verdict.Unknown unknown && Deferral.appliesTo(unknown)) {
+      if (defer(at, call, unknown)) {
+        return;
+      }
+      verdict =
+          branch(at).isUnsent() ? new Verdict.No(unknown.cause()) : Deferral.exhausted(unknown);
     }
+    turn.emit(new TxEvent.Answered(turn.tx, call.ref(), verdict));
+    if (call.ref().phase() != Phase.TRY) {
+      boolean isInProgress = answer instanceof Verdict.Unknown unknown && unknown.isInProgress();
+      delivered(at, call, verdict, isInProgress);
+    } else if (isLate) {
+      late(at, branch(at), verdict);
+    } else {
+      tried(at, branch(at), call, verdict);
+    }
+  }
+
+  /** Schedules the same attempt again; returns false when the patience has run out. */
+  private boolean defer(int at, Call call, Verdict.Unknown verdict) {
+    BranchState branch = branch(at);
+    Deferral series = branch.deferral().plus(verdict, turn.now);
+    Duration backoff = series.backoff(verdict, turn.now, turn.patience(branch), turn.seed(branch));
+    set(
+        at,
+        branch.deferred(series, backoff == null ? null : turn.now.plus(backoff), verdict.cause()));
+    if (backoff != null) {
+      turn.emit(new TxEvent.Answered(turn.tx, call.ref(), verdict));
+      turn.emit(new TxEvent.RetryScheduled(turn.tx, call.ref(), backoff, verdict.cause()));
+    }
+    return backoff != null;
+  }
+
+  private BranchState branch(int at) {
+    return turn.ledger.branches.get(at);
   }
 
   private void set(int at, BranchState branch) {
@@ -65,12 +99,14 @@ final class Replies {
                   : branch.to(Status.NOTHING, "holds nothing"));
       case Verdict.No(String reason) -> refused(at, branch, name + " refused: " + reason);
       case Verdict.Conflict(String fact) -> refused(at, branch, name + " is in conflict: " + fact);
-      case Verdict.Unknown(String cause) -> {
+      case Verdict.Unknown unknown -> {
+        String cause = unknown.cause();
         int attempt = call.ref().attempt();
         boolean inQuestion = turn.ledger.isInQuestion();
         Terms terms = turn.terms(branch);
         Retry tries = inQuestion ? terms.deliveries() : terms.tries();
-        if (inQuestion || tries.allowsAfter(attempt)) {
+        if (inQuestion
+            || (tries.allowsAfter(attempt) && !UnstorableResultException.isReportedBy(unknown))) {
           set(at, branch.tried(attempt, turn.now.plus(pause(tries, call, cause)), cause));
         } else {
           set(at, branch.tried(attempt, turn.now, cause));
@@ -102,28 +138,32 @@ final class Replies {
         }
       }
       case Verdict.Conflict conflict -> {}
-      case Verdict.Unknown unknown -> {}
+      case Verdict.Unknown unknown -> {
+        if (unknown.isNotSent() && !branch.doubtful()) {
+          set(at, branch.to(Status.NOTHING, unknown.cause()));
+        }
+      }
       case Verdict.Ongoing ongoing -> {}
     }
   }
 
-  private void delivered(int at, BranchState branch, Call call, Verdict verdict) {
+  private void delivered(int at, Call call, Verdict verdict, boolean isInProgress) {
+    BranchState branch = branch(at);
     String name = branch.plan().name();
     int attempt = call.ref().attempt();
     switch (verdict) {
       case Verdict.Ok ok -> set(at, branch.delivered(false));
-      case Verdict.No(String reason) -> park(branch, attempt, "refused: " + reason);
+      case Verdict.No(String reason) -> turn.park(branch, attempt, "refused: " + reason);
       case Verdict.Conflict(String fact) ->
           turn.note(new Fact.Conflicted(name, call.ref().phase(), fact));
       case Verdict.Unknown unknown -> {
         String cause = unknown.cause();
         Retry deliveries = turn.terms(branch).deliveries();
-        if (deliveries.allowsAfter(attempt)
-            && (!unknown.isInProgress() || attempt < IN_PROGRESS_MAX)) {
+        if (deliveries.allowsAfter(attempt) && (!isInProgress || attempt < IN_PROGRESS_MAX)) {
           turn.note(
               new Fact.Tried(name, attempt, turn.now.plus(pause(deliveries, call, cause)), cause));
         } else {
-          park(branch, attempt, cause);
+          turn.park(branch, attempt, cause);
         }
       }
       case Verdict.Ongoing(Duration pollAfter) ->
@@ -131,12 +171,6 @@ final class Replies {
               new Fact.Tried(
                   name, branch.attempts(), turn.now.plus(poll(pollAfter)), "still in progress"));
     }
-  }
-
-  private void park(BranchState branch, int attempts, String why) {
-    String name = branch.plan().name();
-    turn.note(new Fact.Parked(name, branch.phase(), attempts, why));
-    turn.emit(new TxEvent.Parked(turn.tx, name, why, attempts));
   }
 
   private Duration pause(Retry retry, Call call, String cause) {

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.commitment;
 
+import io.quorate.core.internal.tx.CrashCount;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
@@ -13,6 +14,7 @@ import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Effect;
 import io.quorate.core.tx.machine.Transition;
 import io.quorate.core.tx.machine.TxEvent;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +39,9 @@ final class TransitionBuilder {
   private final byte[] prefix;
   private final List<Fact> facts = new ArrayList<>(2);
   private final List<Effect> effects = new ArrayList<>(4);
+
+  /** Whether calls are recorded before they are made; see {@link CrashCount}. */
+  boolean isSuspect;
 
   /** Of a transaction that is there already. */
   TransitionBuilder(
@@ -78,6 +83,28 @@ final class TransitionBuilder {
     return participants.terms(branch.plan().participant());
   }
 
+  Duration patience(BranchState branch) {
+    return participants.patience(branch.plan().participant());
+  }
+
+  /** The seed of a branch's jitter. */
+  long seed(BranchState branch) {
+    return tx.value().hashCode() * 31L + branch.plan().name().hashCode();
+  }
+
+  void park(BranchState branch, int attempts, String why) {
+    String name = branch.plan().name();
+    note(new Fact.Parked(name, branch.phase(), attempts, why));
+    emit(new TxEvent.Parked(tx, name, why, attempts));
+  }
+
+  /** Resets the crash count of a branch whose call has returned. */
+  void returned(BranchState branch) {
+    if (branch.crashes().isCounting()) {
+      note(new Fact.Tried(branch.plan().name(), branch.attempts(), now, CrashCount.RETURNED));
+    }
+  }
+
   /** It begins; {@code opening} is what {@code input} says. */
   void begin(Opening opening, byte[] input) {
     facts.add(new Fact.Began(input, now));
@@ -97,7 +124,9 @@ final class TransitionBuilder {
   void cancel(String why) {
     List<String> cancels = new ArrayList<>();
     for (BranchState branch : ledger.branches) {
-      if (branch.is(Status.ASKED) || branch.is(Status.HELD) || branch.is(Status.CANCELLING)) {
+      if ((branch.is(Status.ASKED) && !branch.isUnsent())
+          || branch.is(Status.HELD)
+          || branch.is(Status.CANCELLING)) {
         cancels.add(branch.plan().name());
       }
     }
@@ -115,7 +144,8 @@ final class TransitionBuilder {
     for (int i = 0; i < ledger.branches.size(); i++) {
       BranchState branch = ledger.branches.get(i);
       if (branch.plan().isWithin(scope) && (branch.is(Status.ASKED) || branch.is(Status.HELD))) {
-        ledger.branches.set(i, branch.to(Status.CANCELLING, why));
+        ledger.branches.set(
+            i, branch.to(branch.isUnsent() ? Status.NOTHING : Status.CANCELLING, why));
       }
     }
   }
@@ -203,13 +233,37 @@ final class TransitionBuilder {
     if (branch.call() != null || (notBefore != null && notBefore.isAfter(now))) {
       return;
     }
+    if (phase != Phase.TRY && !mayCall(branch)) {
+      return;
+    }
     BranchRef ref =
         new BranchRef(
             tx, branch.plan().name(), phase, branch.attempts() + 1, epoch, ledger.startedAt);
     Call call = new Call(ref, terms(branch).timeout());
-    ledger.branches.set(at, branch.called(call));
+    ledger.branches.set(at, ledger.branches.get(at).called(call));
     emit(new TxEvent.Called(tx, ref));
     effects.add(new Effect.Start(call));
+  }
+
+  /** Applies the branch's {@link CrashCount}. Tries need none: a crash cancels them. */
+  private boolean mayCall(BranchState branch) {
+    String name = branch.plan().name();
+    return switch (branch.crashes().next(isSuspect)) {
+      case CALL -> true;
+      case RECORD_AND_CALL -> {
+        note(new Fact.Tried(name, branch.attempts(), now, CrashCount.CALLING));
+        yield true;
+      }
+      case BACK_OFF -> {
+        Instant at = now.plus(branch.crashes().backoff(seed(branch)));
+        note(new Fact.Tried(name, branch.attempts(), at, CrashCount.BACKING_OFF));
+        yield false;
+      }
+      case PARK -> {
+        park(branch, branch.attempts(), CrashCount.PARKED);
+        yield false;
+      }
+    };
   }
 
   private void end() {
@@ -218,7 +272,8 @@ final class TransitionBuilder {
     effects.add(new Effect.Answer(Standings.outcome(tx, ledger)));
   }
 
-  private Transition<CommitmentState> finish() {
+  /** Makes the transition from what has been noted so far. */
+  Transition<CommitmentState> finish() {
     boolean ended = ledger.isEnded();
     Instant wakeAt = ended ? null : wakeAt();
     boolean goesOn = goesOn();
@@ -368,7 +423,7 @@ final class TransitionBuilder {
               || ledger.staging == Staging.ON_RECORD
               || ledger.staging == Staging.IN_QUESTION;
       case Fact.Staged staged -> true;
-      case Fact.Tried tried -> false;
+      case Fact.Tried tried -> CrashCount.isForced(tried.cause());
       case Fact.Delivered delivered -> false;
       case Fact.Parked parked -> true;
       case Fact.Conflicted conflicted -> true;

@@ -34,6 +34,14 @@ public interface TransactionProtocol<S> {
   }
 
   /**
+   * Whether this protocol can read transactions of {@code other} once they have ended. One that
+   * needs no definition for that lets them keep their outcome over every release.
+   */
+  default boolean readsEnded(ProtocolId other) {
+    return reads(other);
+  }
+
+  /**
    * Starts a transaction.
    *
    * @param input the caller's encoded input
@@ -63,6 +71,41 @@ public interface TransactionProtocol<S> {
    */
   Transition<S> recover(Recovery recovery, Map<String, TxId> busyLocks)
       throws UnreadableHistoryException;
+
+  /**
+   * As {@link #recover}, for a transaction that has outlived several coordinators without a new
+   * record. One of its calls may be what kills the process.
+   */
+  default Transition<S> recoverSuspect(Recovery recovery, Map<String, TxId> busyLocks)
+      throws UnreadableHistoryException {
+    return recover(recovery, busyLocks);
+  }
+
+  /**
+   * Checks that the application's types can decode the stored payloads of a recovered state. The
+   * runtime skips a transaction that fails, before it writes or calls anything: otherwise its calls
+   * would fail, and use up their attempts.
+   *
+   * @throws UnreadableHistoryException naming the payload
+   */
+  default void requireReadable(S state) throws UnreadableHistoryException {}
+
+  /**
+   * Reports a call that returned after the closing coordinator had interrupted it, and so has not
+   * killed the process. The records of the result are appended if possible; its effects are
+   * ignored.
+   */
+  default Transition<S> interrupted(S state, Call call, Instant now) {
+    return Transition.stay(state);
+  }
+
+  /**
+   * The W3C {@code traceparent} and {@code tracestate}, separated by a space, of the caller that
+   * wrote this record outside the coordinator; empty if it stored none.
+   */
+  default Optional<String> trace(LogRecord begin) {
+    return Optional.empty();
+  }
 
   /**
    * Takes one input.

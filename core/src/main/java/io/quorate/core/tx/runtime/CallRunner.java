@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -32,6 +33,17 @@ final class CallRunner {
   private final InFlightCounter out = new InFlightCounter();
   private final FailureLog failures = new FailureLog();
   private volatile boolean stopped;
+  private volatile boolean isDraining;
+
+  /** Takes the verdict of a call. */
+  interface Answer {
+    /**
+     * Takes it.
+     *
+     * @param hasReturned false if the participant's code is still running
+     */
+    void accept(Verdict verdict, boolean hasReturned);
+  }
 
   CallRunner(Timers timers, Duration grace, Observers observers) {
     this.timers = timers;
@@ -40,18 +52,19 @@ final class CallRunner {
   }
 
   /**
-   * Starts the call; {@code answer} gets its verdict, once, on a virtual thread. Once stopped,
+   * Starts the call; {@code answer} gets its verdict, once, on a virtual thread. Once draining,
    * nothing is started and {@code answer} is not called.
    *
+   * @param threads creates the call's thread
    * @return cancels the call: interrupts it, and leaves it the rest of its time to end
    */
   <S> Runnable start(
-      TransactionProtocol<S> protocol, S state, Call call, Consumer<Verdict> answer) {
-    Running<S> run = new Running<>(protocol, state, call, answer);
+      TransactionProtocol<S> protocol, S state, Call call, ThreadFactory threads, Answer answer) {
+    Running<S> run = new Running<>(protocol, state, call, threads, answer);
     out.begin();
     running.add(run);
     // Asked after it was added: stopping interrupts all it finds, and starting asks last.
-    if (stopped) {
+    if (isDraining) {
       run.discard();
     } else {
       run.thread.start();
@@ -62,17 +75,16 @@ final class CallRunner {
   /**
    * Makes the call on this thread. It is not interrupted when its time is up.
    *
-   * @return the participant's verdict; once stopped, no call is made
+   * @return the participant's verdict; {@code null} once draining, when no call is made
    */
-  <S> Verdict performHere(TransactionProtocol<S> protocol, S state, Call call) {
+  <S> @Nullable Verdict performHere(TransactionProtocol<S> protocol, S state, Call call) {
     out.begin();
     try {
-      if (stopped) {
-        return new Verdict.Unknown("the coordinator stopped");
-      }
       AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
       Verdict verdict = verdictOf(protocol, state, call, () -> {}, thrown::set);
-      report(protocol, call, verdict, thrown.get());
+      if (verdict != null) {
+        report(protocol, call, verdict, thrown.get());
+      }
       return verdict;
     } finally {
       out.end();
@@ -81,8 +93,9 @@ final class CallRunner {
 
   /**
    * Waits for a slot, runs {@code begins}, and keeps the slot until the participant's code returns.
+   * Returns {@code null} without a call if the runner is draining by then.
    */
-  private <S> Verdict verdictOf(
+  private <S> @Nullable Verdict verdictOf(
       TransactionProtocol<S> protocol,
       S state,
       Call call,
@@ -95,6 +108,9 @@ final class CallRunner {
         slots.get().acquire();
       }
       try {
+        if (isDraining) {
+          return null;
+        }
         begins.run();
         return requireNonNull(protocol.perform(state, call, failed), "no verdict");
       } finally {
@@ -105,7 +121,7 @@ final class CallRunner {
       return new Verdict.Unknown("interrupted while waiting for a slot");
     } catch (Throwable thrown) {
       failed.accept(thrown);
-      return new Verdict.Unknown(thrown.toString());
+      return Verdict.Unknown.of(thrown);
     } finally {
       scope.close();
     }
@@ -137,8 +153,14 @@ final class CallRunner {
     out.awaitNone(atMost);
   }
 
+  /** Begins no more calls; those that are running continue. */
+  void drain() {
+    isDraining = true;
+  }
+
   /** Starts no more calls and interrupts all that are out. */
   void stop() {
+    drain();
     stopped = true;
     running.forEach(Running::interrupt);
   }
@@ -146,7 +168,7 @@ final class CallRunner {
   private final class Running<S> {
     private final TransactionProtocol<S> protocol;
     private final Call call;
-    private final Consumer<Verdict> answer;
+    private final Answer answer;
 
     /**
      * Held while deciding whether the participant or the timeout answers, so that an interrupt
@@ -162,18 +184,16 @@ final class CallRunner {
     private volatile boolean cancelled;
     private volatile @Nullable Throwable thrown;
 
-    Running(TransactionProtocol<S> protocol, S state, Call call, Consumer<Verdict> answer) {
+    Running(
+        TransactionProtocol<S> protocol, S state, Call call, ThreadFactory threads, Answer answer) {
       this.protocol = protocol;
       this.call = call;
       this.answer = answer;
       this.thread =
-          Thread.ofVirtual()
-              .name("call ", 0)
-              .unstarted(
-                  () ->
-                      finish(
-                          verdictOf(
-                              protocol, state, call, this::limit, failure -> thrown = failure)));
+          threads.newThread(
+              () ->
+                  finish(
+                      verdictOf(protocol, state, call, this::limit, failure -> thrown = failure)));
     }
 
     /** The time limit counts neither the wait for a slot nor that for a processor. */
@@ -216,7 +236,7 @@ final class CallRunner {
           stopped ? "the coordinator stopped" : "no answer within " + call.timeout());
     }
 
-    void finish(Verdict verdict) {
+    void finish(@Nullable Verdict verdict) {
       boolean cutShort;
       decision.lock();
       try {
@@ -233,11 +253,14 @@ final class CallRunner {
         decision.unlock();
       }
       try {
+        if (verdict == null) {
+          return;
+        }
         Verdict taken = cutShort && verdict instanceof Verdict.Unknown ? noAnswer() : verdict;
         if (!cancelled) {
           report(protocol, call, taken, thrown);
         }
-        answer.accept(taken);
+        answer.accept(taken, Thread.currentThread().equals(thread));
       } finally {
         discard();
       }

@@ -1,17 +1,23 @@
 package io.quorate.core.tx.runtime;
 
+import io.quorate.core.internal.tx.UnstorableResultException;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.log.SequenceConflictException;
+import io.quorate.core.tx.log.TransactionLogException;
 import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Input;
+import io.quorate.core.tx.machine.Transition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The calls of one transaction in memory: each on a thread of its own, or, as long as all succeed,
@@ -19,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * transaction at a time only.
  */
 final class LiveCalls<S> {
+  private static final Logger LOGGER = LoggerFactory.getLogger(TransactionRuntime.class);
+  private static final ThreadFactory INHERITING = Thread.ofVirtual().name("call").factory();
+
   private final LiveTransaction<S> live;
 
   /** A call on another thread. */
@@ -32,6 +41,9 @@ final class LiveCalls<S> {
   private @Nullable CompletableFuture<Outcome<byte[]>> caller;
 
   private @Nullable ArrayDeque<Call> waiting;
+
+  /** Calls inherit thread-locals only while they derive from the caller that began it. */
+  private ThreadFactory threads = INHERITING;
 
   LiveCalls(LiveTransaction<S> live) {
     this.live = live;
@@ -59,8 +71,18 @@ final class LiveCalls<S> {
       if (!(verdict instanceof Verdict.Ok)) {
         makeElsewhere();
       }
-      boolean unused = live.take(new Input.Reply(call, verdict, live.runtime().now()));
+      if (verdict == null) {
+        start(call); // Never begun: the transaction waits for it until the runtime has stopped.
+      } else {
+        reply(call, verdict);
+      }
     }
+  }
+
+  /** From now on calls run without any caller's thread-locals, and on no caller's thread. */
+  void detach() {
+    threads = live.runtime().detached();
+    makeElsewhere();
   }
 
   private @Nullable Call next(@Nullable ArrayDeque<Call> mine) {
@@ -93,7 +115,12 @@ final class LiveCalls<S> {
     Runnable cancel =
         live.runtime()
             .calls()
-            .start(live.protocol(), live.current(), call, verdict -> live.answered(call, verdict));
+            .start(
+                live.protocol(),
+                live.current(),
+                call,
+                threads,
+                (verdict, hasReturned) -> live.answered(call, verdict, hasReturned));
     out.add(new Out(call, cancel));
   }
 
@@ -116,7 +143,34 @@ final class LiveCalls<S> {
         break;
       }
     }
-    boolean unused = live.take(new Input.Reply(call, verdict, live.runtime().now()));
+    reply(call, verdict);
+  }
+
+  private void reply(Call call, Verdict verdict)
+      throws FencedException, SequenceConflictException, LogFullException {
+    try {
+      boolean unused = live.take(new Input.Reply(call, verdict, live.runtime().now()));
+    } catch (LogWriter.RejectedException rejected) {
+      if (!(verdict instanceof Verdict.Ok(byte[] result) && result.length > 0)) {
+        throw rejected;
+      }
+      // Logs have size limits of their own. Skipping the transaction would repeat the call forever.
+      Verdict unstorable = new UnstorableResultException(rejected).toVerdict();
+      boolean unused = live.take(new Input.Reply(call, unstorable, live.runtime().now()));
+    }
+  }
+
+  /** Records that a call has returned while the runtime was closing; returns the state after it. */
+  S interrupted(S state, Call call) {
+    try {
+      Transition<S> noted = live.protocol().interrupted(state, call, live.runtime().now());
+      live.runtime().writer().append(noted.records());
+      return noted.next();
+    } catch (TransactionLogException | RuntimeException notWritten) {
+      // The next coordinator counts the call as one that was cut off by a crash.
+      LOGGER.debug("interrupted call not recorded tx={}", live.tx(), notWritten);
+      return state;
+    }
   }
 
   /** Completes the caller that began it on this thread. */

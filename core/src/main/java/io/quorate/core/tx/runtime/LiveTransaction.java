@@ -13,7 +13,6 @@ import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Effect;
 import io.quorate.core.tx.machine.Input;
-import io.quorate.core.tx.machine.Recovery;
 import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.machine.ResolutionRefusedException;
 import io.quorate.core.tx.machine.Standing;
@@ -29,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -70,6 +70,9 @@ final class LiveTransaction<S> {
   private volatile boolean gone;
   private @Nullable Runnable whenQuiet;
 
+  /** The caller whose thread-locals this transaction's threads may have inherited. */
+  private @Nullable CompletableFuture<Outcome<byte[]>> starter;
+
   LiveTransaction(TransactionRuntime runtime, TransactionProtocol<S> protocol, TxId tx) {
     this.runtime = runtime;
     this.protocol = protocol;
@@ -96,6 +99,7 @@ final class LiveTransaction<S> {
   static <S> LiveTransaction<S> beginning(
       TransactionRuntime runtime, TransactionProtocol<S> protocol, TxId tx, Start start) {
     LiveTransaction<S> mine = new LiveTransaction<>(runtime, protocol, tx);
+    mine.starter = start.caller();
     mine.put(
         live -> {
           CallScope.Scope scope = start.from().enter();
@@ -109,7 +113,7 @@ final class LiveTransaction<S> {
             scope.close();
           }
         },
-        () -> runtime.begin(protocol, tx, start.isHere() ? start.again() : start));
+        () -> runtime.beginAgain(protocol, tx, start));
     return mine;
   }
 
@@ -130,8 +134,8 @@ final class LiveTransaction<S> {
   }
 
   /** Starts on the job that it was made with, so that no other can come before it. */
-  void go() {
-    Thread.startVirtualThread(this::drain);
+  void go(ThreadFactory threads) {
+    threads.newThread(this::drain).start();
   }
 
   /** As {@link #go}, on this thread. */
@@ -200,17 +204,20 @@ final class LiveTransaction<S> {
         },
         () -> {
           if (begun == null || !start.caller().isDone()) {
-            runtime.begin(asked, tx, start.again());
+            runtime.beginAgain(asked, tx, start);
           }
         });
   }
 
   /** Its direction and what it waits for, while it is in memory and unfinished; any thread. */
   Optional<Outcome<byte[]>> pending() {
+    return standing().map(Standing::outcome).filter(Outcome.Pending.class::isInstance);
+  }
+
+  /** Its state while it is in memory; any thread. */
+  Optional<Standing> standing() {
     S now = state;
-    return now == null || gone
-        ? Optional.empty()
-        : Optional.of(protocol.standing(now).outcome()).filter(Outcome.Pending.class::isInstance);
+    return now == null || gone ? Optional.empty() : Optional.of(protocol.standing(now));
   }
 
   /** Whether a start asks for the very transaction that has its id; tells the caller where not. */
@@ -222,7 +229,7 @@ final class LiveTransaction<S> {
         // Ended and forgotten a moment ago: the id is free again.
         leave();
         runtime.waitsNoMore(tx, start.caller());
-        runtime.begin(asked, tx, start.again());
+        runtime.beginAgain(asked, tx, start);
         return false;
       }
       first = history.getFirst();
@@ -240,7 +247,7 @@ final class LiveTransaction<S> {
       Outcome<byte[]> outcome = protocol.standing(current()).outcome();
       if (!(outcome instanceof Outcome.Pending)) {
         calls.answer(outcome);
-        runtime.tell(tx, outcome);
+        runtime.tell(tx, outcome, null);
       }
     }
   }
@@ -283,13 +290,20 @@ final class LiveTransaction<S> {
 
   private void submit(Work<S> work, Runnable ifGone) {
     if (put(work, ifGone)) {
-      Thread.startVirtualThread(this::drain);
+      go(runtime.detached());
     }
   }
 
   /** Takes the answer to a call that was out, on this thread unless another is processing. */
-  void answered(Call call, Verdict verdict) {
-    if (put(live -> live.calls.answered(call, verdict), () -> {})) {
+  void answered(Call call, Verdict verdict, boolean hasReturned) {
+    Runnable ifGone =
+        () -> {
+          S last = state;
+          if (hasReturned && last != null && runtime.isStopped()) {
+            state = calls.interrupted(last, call);
+          }
+        };
+    if (put(live -> live.calls.answered(call, verdict), ifGone)) {
       drain();
     }
   }
@@ -371,13 +385,18 @@ final class LiveTransaction<S> {
       leave();
       return;
     }
-    boolean afterCrash =
-        runtime.log().head(tx).map(head -> head.epoch() != runtime.epoch().number()).orElse(true);
-    Recovery recovery = new Recovery(history, runtime.epoch(), runtime.now(), afterCrash);
+    Move<S> recovery = TransactionLoader.recovery(runtime, protocol, history);
+    starter = null;
+    calls.detach();
     begun = history.getFirst();
     state = null;
     dueInLog = history.getLast().due();
-    move(busy -> protocol.recover(recovery, busy));
+    CallScope.Scope trace = TransactionLoader.enterTrace(protocol, history);
+    try {
+      move(recovery);
+    } finally {
+      trace.close();
+    }
     if (!gone) {
       runtime.recovery().takenUp(tx);
     }
@@ -429,7 +448,7 @@ final class LiveTransaction<S> {
           FailureLog.hazard(hazard);
         }
         calls.answer(outcome);
-        runtime.tell(tx, outcome);
+        runtime.tell(tx, outcome, starter);
       }
       case Effect.Emit(TxEvent event) -> runtime.emit(event);
     }

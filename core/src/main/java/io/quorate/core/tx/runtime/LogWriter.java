@@ -36,6 +36,15 @@ final class LogWriter {
     Transition<S> make(Map<String, TxId> busyLocks) throws UnreadableHistoryException;
   }
 
+  /** The log does not accept these records, because of their size for example. */
+  static final class RejectedException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+
+    RejectedException(IllegalArgumentException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
   private final TransactionLog log;
   private final Epoch epoch;
   private final Retry readBack;
@@ -58,6 +67,8 @@ final class LogWriter {
       try {
         append(transition.records());
         return transition;
+      } catch (IllegalArgumentException rejected) {
+        throw new RejectedException(rejected);
       } catch (LockHeldException held) {
         Map<String, TxId> more = new HashMap<>(busy);
         more.put(held.lock(), held.holder());

@@ -86,7 +86,7 @@ public final class Operator {
 
   private List<Decision> decisions(List<LogRecord> history) {
     try {
-      return runtime.views().reader(history.getFirst()).decisions(history);
+      return runtime.views().reader(history).decisions(history);
     } catch (UnreadableHistoryException unreadable) {
       // The standing says that its records cannot be read; the decisions cannot be read either.
       return List.of();
@@ -125,7 +125,7 @@ public final class Operator {
       throw new IllegalArgumentException("transaction " + tx + " is not known to this log");
     }
     try {
-      TransactionProtocol<?> protocol = runtime.views().reader(history.getFirst());
+      TransactionProtocol<?> protocol = runtime.views().reader(history);
       return answer(runtime.feed(tx, now -> protocol.withResult(resolution, result, now)));
     } catch (UnreadableHistoryException unreadable) {
       throw new IllegalStateException(

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads transactions that are due and continues them: after a restart all that the previous process
  * was working on, and at any time those that wait for their next attempt or were added by other
- * processes.
+ * processes. It loads only while fewer than {@link RuntimeConfig#liveMax} are in memory.
  *
  * <p>A transaction that cannot be loaded, because its definition is not registered, its records do
  * not fit or reading them fails, is skipped and logged ({@link Quarantine}), and retried at growing
@@ -41,6 +41,7 @@ final class RecoveryLoop {
   private final Quarantine aside;
   private final InFlightCounter looking = new InFlightCounter();
   private volatile boolean stopped;
+  private volatile boolean waitsForRoom;
 
   /**
    * Whether to look for what a closed runtime of this epoch has left: the log does not call it due.
@@ -71,6 +72,23 @@ final class RecoveryLoop {
 
   void nudge() {
     nudges.release();
+  }
+
+  /** Reports that a transaction has left memory. */
+  void roomFreed() {
+    if (waitsForRoom) {
+      nudge();
+    }
+  }
+
+  /** Waits until another transaction fits into memory; returns false once stopped. */
+  private boolean awaitRoom() {
+    waitsForRoom = true;
+    while (!stopped && runtime.live() >= runtime.config().liveMax()) {
+      pause();
+    }
+    waitsForRoom = false;
+    return !stopped;
   }
 
   /** Looks at this transaction again at the next turn. */
@@ -189,7 +207,7 @@ final class RecoveryLoop {
       adopts = false;
     }
     for (TxId tx : Set.copyOf(revisits)) {
-      if (stopped) {
+      if (!awaitRoom()) {
         return false;
       }
       revisits.remove(tx);
@@ -198,7 +216,8 @@ final class RecoveryLoop {
     int limit = runtime.config().recoveriesMax() * 4;
     int limitMax = limit;
     for (TransactionRuntime member : runtime.shared().members()) {
-      limitMax += member.recovery().aside.sizeMax() + member.live();
+      RecoveryLoop other = member.recovery();
+      limitMax += other.aside.sizeMax() + other.revisits.size() + member.live();
     }
     for (; ; ) {
       List<TxHead> due = runtime.log().due(runtime.epoch(), limit);
@@ -223,7 +242,11 @@ final class RecoveryLoop {
 
   private boolean isKnown(TxId tx) {
     return runtime.shared().members().stream()
-        .anyMatch(member -> member.live(tx) != null || member.recovery().aside.contains(tx));
+        .anyMatch(member -> member.live(tx) != null || member.recovery().isScheduled(tx));
+  }
+
+  private boolean isScheduled(TxId tx) {
+    return aside.contains(tx) || revisits.contains(tx);
   }
 
   /** Waits for a slot; the result gives it back, unless {@link #SLOT_MAX} has done so. */
@@ -249,7 +272,7 @@ final class RecoveryLoop {
       if (stopped) {
         return 0;
       }
-      if (!isKnown(head.tx())) {
+      if (!isKnown(head.tx()) && awaitRoom()) {
         takeUp(head.tx());
         taken++;
       }
@@ -262,7 +285,7 @@ final class RecoveryLoop {
     Runnable release = slot();
     boolean handed = false;
     try {
-      TransactionLoader.load(runtime, tx, release, loaded -> {});
+      TransactionLoader.loadDue(runtime, tx, release);
       handed = true;
     } catch (LogUnavailableException away) {
       if (aside.put(tx, away.toString(), true)) {

@@ -25,13 +25,14 @@ import java.util.function.Consumer;
  *     Default 200 ms
  * @param recoveriesMax how many recovered transactions may have calls out at once; one that takes
  *     longer than 500 ms stops counting. 1 to {@value #RECOVERIES_MAX}. Default 64
- * @param liveMax how many transactions may be under way in memory; more are rejected. 1 or more.
- *     Default 100 000, a few KiB each beside their payloads
+ * @param liveMax how many transactions may be under way in memory; further starts are rejected, and
+ *     recovery waits. 1 or more. Default 100 000, a few KiB each beside their payloads
  * @param putAsideAfter a transaction that waits longer than this before its next attempt is dropped
  *     from memory and read again when due; 0 or more. Default 2 s
  * @param callGrace how long an interrupted call may take to end before its outcome is taken as
  *     unknown all the same; 0 or more. Default 1 s
- * @param closeWait how long {@code close} waits for calls that are out; 0 or more. Default 10 s
+ * @param closeWait how long {@code close} waits for calls that are out; no call begins after half
+ *     of it. 0 or more. Default 10 s
  * @param observers receive every event of a transaction; a {@link CallScope} also sets a context
  *     around participants' code
  * @param listeners receive every change of the coordinator's own state

@@ -1,15 +1,23 @@
 package io.quorate.core.tx.runtime;
 
+import io.quorate.core.internal.tx.StoredTrace;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.machine.Recovery;
 import io.quorate.core.tx.machine.TransactionProtocol;
+import io.quorate.core.tx.machine.Transition;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Brings transactions from the log into the memory of the runtime that has their protocol. */
 final class TransactionLoader {
+  /** After a single crash, recovery costs no additional write. */
+  private static final int SUSPECT_AFTER_EPOCHS = 2;
+
   private TransactionLoader() {}
 
   /**
@@ -21,6 +29,23 @@ final class TransactionLoader {
    */
   static boolean load(
       TransactionRuntime asked, TxId tx, Runnable quiet, Consumer<LiveTransaction<?>> also) {
+    return load(asked, tx, quiet, also, /* handsOver= */ false);
+  }
+
+  /**
+   * As {@link #load}, for the recovery loop. A transaction of another runtime is left to the loop
+   * of that runtime, which keeps to its own limits.
+   */
+  static void loadDue(TransactionRuntime asked, TxId tx, Runnable quiet) {
+    boolean unused = load(asked, tx, quiet, loaded -> {}, /* handsOver= */ true);
+  }
+
+  private static boolean load(
+      TransactionRuntime asked,
+      TxId tx,
+      Runnable quiet,
+      Consumer<LiveTransaction<?>> also,
+      boolean handsOver) {
     List<LogRecord> history = asked.log().read(tx);
     if (history.isEmpty()) {
       asked.recovery().forget(tx);
@@ -29,7 +54,7 @@ final class TransactionLoader {
     }
     TransactionProtocol<?> protocol;
     try {
-      protocol = asked.views().reader(history.getFirst());
+      protocol = asked.views().reader(history);
     } catch (UnreadableHistoryException unreadable) {
       if (isOfAnotherKind(asked, history.getFirst()) && asked.recovery().whySetAside(tx) == null) {
         // Logged only at the next attempt: the coordinator of that kind may be about to open.
@@ -47,6 +72,12 @@ final class TransactionLoader {
     }
     if (!runtime.equals(asked)) {
       asked.recovery().forget(tx);
+      if (handsOver) {
+        runtime.recovery().revisit(tx);
+        runtime.nudge();
+        quiet.run();
+        return false;
+      }
     }
     LiveTransaction<?> mine = LiveTransaction.recovering(runtime, protocol, tx, quiet);
     LiveTransaction<?> other = runtime.admit(mine);
@@ -55,9 +86,35 @@ final class TransactionLoader {
       also.accept(other);
     } else {
       also.accept(mine);
-      mine.go();
+      mine.go(runtime.detached());
     }
     return true;
+  }
+
+  /** The transition that recovers a transaction from its records. */
+  static <S> LogWriter.Move<S> recovery(
+      TransactionRuntime runtime, TransactionProtocol<S> protocol, List<LogRecord> history) {
+    long lastWriter = runtime.log().head(history.getFirst().tx()).map(TxHead::epoch).orElse(0L);
+    long epochsSince = runtime.epoch().number() - lastWriter;
+    Recovery recovery = new Recovery(history, runtime.epoch(), runtime.now(), epochsSince != 0);
+    return busy -> {
+      Transition<S> recovered =
+          epochsSince < SUSPECT_AFTER_EPOCHS
+              ? protocol.recover(recovery, busy)
+              : protocol.recoverSuspect(recovery, busy);
+      protocol.requireReadable(recovered.next());
+      return recovered;
+    };
+  }
+
+  /** Enters the caller's trace, for a transaction that was enlisted and has not run yet. */
+  @SuppressWarnings("MustBeClosedChecker") // Closed by the caller.
+  static CallScope.Scope enterTrace(TransactionProtocol<?> protocol, List<LogRecord> history) {
+    Optional<String> trace =
+        history.size() == 1 ? protocol.trace(history.getFirst()) : Optional.empty();
+    return trace.isEmpty()
+        ? Observers.NOTHING
+        : StoredTrace.restore(trace.get()).makeCurrent()::close;
   }
 
   private static boolean isOfAnotherKind(TransactionRuntime runtime, LogRecord begin) {

@@ -2,6 +2,7 @@ package io.quorate.core.tx.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.DetachedThreads;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.Epoch;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * Runs transactions of any number of protocols on one log.
  *
  * <p><b>Threads.</b> All methods may be called by many threads. Each transaction is driven by one
- * virtual thread at a time; each call to a participant has its own.
+ * virtual thread at a time; each call to a participant has its own. A call has the inheritable
+ * thread-locals of the caller that began its transaction, or none; never those of another caller.
  *
  * <p><b>Durability.</b> An effect of a transition, a call or an answer, happens after its records
  * are durable as they ask to be. What a caller is told agrees with what the log holds.
@@ -69,7 +72,8 @@ public final class TransactionRuntime implements AutoCloseable {
   private final Health health;
   private final RequestDispatcher askers = new RequestDispatcher(this);
   private final Map<TxId, LiveTransaction<?>> live = new ConcurrentHashMap<>();
-  private final OutcomeWaiters callers = new OutcomeWaiters();
+  private final ThreadFactory detached = DetachedThreads.of(Thread.ofVirtual());
+  private final OutcomeWaiters callers = new OutcomeWaiters(detached);
   private final InFlightCounter driving = new InFlightCounter();
   private final AtomicReference<@Nullable CoordinatorStoppedException> stopped =
       new AtomicReference<>();
@@ -184,11 +188,17 @@ public final class TransactionRuntime implements AutoCloseable {
     if (live.size() >= config.liveMax() && !live.containsKey(tx)) {
       throw new OverloadedException(tx, config.liveMax());
     }
-    begin(protocol, tx, start);
+    begin(protocol, tx, start, Thread.ofVirtual()::unstarted);
     return start.caller();
   }
 
-  <S> void begin(TransactionProtocol<S> protocol, TxId tx, Start start) {
+  /** Repeats a start, on a thread that may belong to another caller. */
+  void beginAgain(TransactionProtocol<?> protocol, TxId tx, Start start) {
+    begin(protocol, tx, start.again(), detached);
+  }
+
+  private <S> void begin(
+      TransactionProtocol<S> protocol, TxId tx, Start start, ThreadFactory threads) {
     CoordinatorStoppedException why = stopped.get();
     if (why != null) {
       callers.refuse(tx, start.caller(), why);
@@ -201,7 +211,7 @@ public final class TransactionRuntime implements AutoCloseable {
     } else if (start.isHere()) {
       mine.goHere();
     } else {
-      mine.go();
+      mine.go(threads);
     }
   }
 
@@ -216,14 +226,19 @@ public final class TransactionRuntime implements AutoCloseable {
    * @return empty where neither the log nor this runtime knows the id (any more)
    */
   public Optional<Outcome<byte[]>> outcome(TxId tx) {
-    return views.outcome(
-        tx, live.containsKey(tx), id -> !shared.of(id.family()).orElse(this).equals(this));
+    return views
+        .outcome(tx, live.containsKey(tx), id -> !shared.of(id.family()).orElse(this).equals(this))
+        .map(durable -> Views.withCallsInFlight(durable, standing(tx)));
+  }
+
+  private Optional<Standing> standing(TxId tx) {
+    return Optional.ofNullable(live(tx)).flatMap(LiveTransaction::standing);
   }
 
   /** What to tell a caller that stops waiting, from memory: never waits for the log. */
   public Outcome<byte[]> pending(TxId tx) {
-    return Optional.ofNullable(live(tx))
-        .flatMap(LiveTransaction::pending)
+    return standing(tx)
+        .<Outcome<byte[]>>map(Views::pending)
         .orElseGet(() -> new Outcome.Pending<>(tx, Outcome.Direction.UNDECIDED, List.of()));
   }
 
@@ -297,12 +312,19 @@ public final class TransactionRuntime implements AutoCloseable {
     callers.refuse(tx, caller, why);
   }
 
-  void tell(TxId tx, Outcome<byte[]> outcome) {
-    callers.tell(tx, outcome);
+  void tell(
+      TxId tx, Outcome<byte[]> outcome, @Nullable CompletableFuture<Outcome<byte[]>> starter) {
+    callers.tell(tx, outcome, starter);
+  }
+
+  /** Creates virtual threads that inherit no caller's thread-locals. */
+  ThreadFactory detached() {
+    return detached;
   }
 
   void drop(LiveTransaction<?> gone) {
     live.remove(gone.tx(), gone);
+    recovery.roomFreed();
   }
 
   /** The log does not answer: callers get {@link Outcome.Pending}; it is read again later. */
@@ -328,7 +350,8 @@ public final class TransactionRuntime implements AutoCloseable {
         tx,
         why instanceof UnreadableHistoryException unreadable
             ? unreadable.toOutcome(tx)
-            : new Outcome.Parked<>(tx, "", reason, 0));
+            : new Outcome.Parked<>(tx, "", reason, 0),
+        null);
   }
 
   void fenced(FencedException by) {
@@ -446,14 +469,15 @@ public final class TransactionRuntime implements AutoCloseable {
 
   /**
    * Stops taking work, gives calls that are out {@link RuntimeConfig#closeWait} to answer,
-   * interrupts the rest and releases the log. The next runtime on this log continues what is
-   * unfinished. Idempotent; an interrupt is kept for later.
+   * interrupts the rest and releases the log. No call begins after half of that time. The next
+   * runtime on this log continues what is unfinished. Idempotent; an interrupt is kept for later.
    */
   @Override
   public void close() {
     closing = true;
     if (!isStopped()) {
       recovery.stop();
+      Timers.Timer unused = after(config.closeWait().dividedBy(2), calls::drain);
       settle(config.closeWait());
       stop(new CoordinatorStoppedException("the coordinator was closed", null));
     }

@@ -58,24 +58,47 @@ final class Views {
         : known;
   }
 
+  /** A state in memory as {@code Pending}, even if one of its branches waits for an operator. */
+  static Outcome.Pending<byte[]> pending(Standing inMemory) {
+    if (inMemory.outcome() instanceof Outcome.Pending<byte[]> pending) {
+      return pending;
+    }
+    List<String> inFlight =
+        inMemory.branches().stream()
+            .filter(
+                branch ->
+                    branch.state() == Standing.State.RUNNING
+                        || branch.state() == Standing.State.UNDOING)
+            .map(Standing.Branch::name)
+            .toList();
+    return new Outcome.Pending<>(inMemory.outcome().id(), Outcome.Direction.UNDECIDED, inFlight);
+  }
+
+  /** Names the calls that are in flight now: LAZY records make the log lag behind them. */
+  static Outcome<byte[]> withCallsInFlight(Outcome<byte[]> durable, Optional<Standing> inMemory) {
+    List<String> calls = inMemory.map(state -> pending(state).waitingFor()).orElse(List.of());
+    return durable instanceof Outcome.Pending<byte[]> pending && !calls.isEmpty()
+        ? new Outcome.Pending<>(pending.id(), pending.direction(), calls)
+        : durable;
+  }
+
   private Standing standing(TxId tx, List<LogRecord> history) {
     try {
-      return reader(history.getFirst()).standing(new Recovery(history, epoch, log.now(), true));
+      return reader(history).standing(new Recovery(history, epoch, log.now(), true));
     } catch (UnreadableHistoryException unreadable) {
       return new Standing(Outcome.Direction.UNDECIDED, List.of(), unreadable.toOutcome(tx));
     }
   }
 
   /**
-   * The protocol that continues what {@code begin} began: the same version, or the newest that
-   * reads it.
+   * The protocol for these records: the version that began them, or the newest that reads them.
    *
-   * @throws UnreadableHistoryException when none does, or {@code begin} names none
+   * @throws UnreadableHistoryException when none does, or the first record names none
    */
-  TransactionProtocol<?> reader(LogRecord begin) throws UnreadableHistoryException {
+  TransactionProtocol<?> reader(List<LogRecord> history) throws UnreadableHistoryException {
     ProtocolId id;
     try {
-      id = ProtocolId.of(begin);
+      id = ProtocolId.of(history.getFirst());
     } catch (RuntimeException odd) {
       throw new UnreadableHistoryException("the first record names no protocol: " + odd);
     }
@@ -85,8 +108,9 @@ final class Views {
         return each;
       }
     }
+    boolean hasEnded = history.getLast().kind() == LogRecord.Kind.END;
     return all.stream()
-        .filter(protocol -> protocol.reads(id))
+        .filter(protocol -> hasEnded ? protocol.readsEnded(id) : protocol.reads(id))
         .max((a, b) -> Integer.compare(a.id().version(), b.id().version()))
         .orElseThrow(
             () ->

@@ -161,6 +161,14 @@ final class Hand {
     return wakeAt == null || wakeAt.isAfter(now) ? this : take(new Input.Tick(now));
   }
 
+  /** As {@link #restart}, after several coordinators without progress. */
+  Hand restartRepeatedly() throws UnreadableHistoryException {
+    out.clear();
+    epoch++;
+    settle(protocol.recoverSuspect(new Recovery(history, epoch(), now, true), Map.of()));
+    return this;
+  }
+
   /** The coordinator dies with all its records on disk, and another one takes over. */
   Hand restart() throws UnreadableHistoryException {
     out.clear();

@@ -42,7 +42,8 @@ class CallRunnerTest {
         relay,
         state,
         new Call(ref, TIMEOUT),
-        verdict -> {
+        Thread.ofVirtual().factory(),
+        (verdict, hasReturned) -> {
           answers.incrementAndGet();
           interruptedInAnswer.compareAndSet(false, Thread.currentThread().isInterrupted());
           answer.complete(verdict);

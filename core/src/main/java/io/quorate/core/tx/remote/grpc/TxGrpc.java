@@ -116,6 +116,10 @@ public final class TxGrpc {
    * Verdict.Ongoing} the service has given on purpose, else {@link Verdict.Unknown}. Never throws.
    */
   public static Verdict verdictOf(Throwable failure) {
+    Verdict.Unknown local = Verdict.Unknown.of(failure);
+    if (local.isNotSent()) {
+      return local;
+    }
     Status status = Status.fromThrowable(failure);
     Metadata trailers = Status.trailersFromThrowable(failure);
     boolean believed =

@@ -1,0 +1,91 @@
+package io.quorate.core.internal.tx;
+
+import io.quorate.core.retry.Retry;
+import java.time.Duration;
+
+/**
+ * Detects a call that keeps killing the process.
+ *
+ * <p>Once a transaction has outlived two coordinators without progress, each of its calls is
+ * recorded before it is made. A recorded call that never returns is repeated after a random
+ * backoff, which separates it from the calls that were merely in flight beside it, and is parked in
+ * the end. The records are those of a retry, with the causes below and an unchanged number of
+ * attempts, so that earlier releases can read them.
+ *
+ * @param calls the number of recorded calls in a row that did not return
+ * @param hasBackedOff whether the backoff after the last of them was scheduled
+ */
+public record CrashCount(int calls, boolean hasBackedOff) {
+  /** No call is recorded. */
+  public static final CrashCount NONE = new CrashCount(0, false);
+
+  /** The cause in the record before a call. */
+  public static final String CALLING = "called again after a restart";
+
+  /** The cause in the record of a backoff. */
+  public static final String BACKING_OFF = "the process stopped during the call";
+
+  /** The cause in the record that resets the count. */
+  public static final String RETURNED = "the call returned after a restart";
+
+  /** The reason for parking. */
+  public static final String PARKED =
+      "the process keeps stopping during this call; check whether its input causes that";
+
+  private static final Retry BACKOFF =
+      Retry.exponential(Duration.ofSeconds(1), Duration.ofSeconds(16)).attempts(6);
+
+  /** How to proceed with a call that is due. */
+  public enum Next {
+    CALL,
+    RECORD_AND_CALL,
+    BACK_OFF,
+    PARK
+  }
+
+  /** Whether a record with this cause must be fsynced. */
+  public static boolean isForced(String cause) {
+    return cause.equals(CALLING) || cause.equals(RETURNED);
+  }
+
+  /** The count after a retry record with this cause. */
+  public CrashCount after(String cause) {
+    return switch (cause) {
+      case CALLING -> new CrashCount(calls + 1, false);
+      case BACKING_OFF -> new CrashCount(calls, true);
+      default -> NONE;
+    };
+  }
+
+  /**
+   * The count for a coordinator that has made the last recorded call itself, and is still alive.
+   */
+  public CrashCount survived() {
+    return hasBackedOff ? this : NONE;
+  }
+
+  /** Whether a call is recorded, so that its return has to be recorded too. */
+  public boolean isCounting() {
+    return calls > 0;
+  }
+
+  /**
+   * Decides about a call that is due.
+   *
+   * @param isSuspect whether the transaction has outlived several coordinators without progress
+   */
+  public Next next(boolean isSuspect) {
+    if (calls == 0) {
+      return isSuspect ? Next.RECORD_AND_CALL : Next.CALL;
+    }
+    if (hasBackedOff) {
+      return Next.RECORD_AND_CALL;
+    }
+    return BACKOFF.allowsAfter(calls) ? Next.BACK_OFF : Next.PARK;
+  }
+
+  /** The delay of {@link Next#BACK_OFF}. */
+  public Duration backoff(long seed) {
+    return BACKOFF.pauseAfter(calls, seed);
+  }
+}

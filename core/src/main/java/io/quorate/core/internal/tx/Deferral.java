@@ -1,0 +1,78 @@
+package io.quorate.core.internal.tx;
+
+import io.quorate.core.retry.Retry;
+import io.quorate.core.tx.Verdict;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A series of calls that were {@linkplain Verdict.Unknown#notSent not sent} or found an earlier one
+ * {@linkplain Verdict.Unknown#inProgress in progress}. They use up no attempt until the patience
+ * has run out. Kept in memory only, so that an overloaded participant causes no writes to the log.
+ *
+ * @param since when the series began; {@code null} if there is none
+ * @param repeats the number of calls in it
+ * @param wasSent whether a call may have reached the participant
+ */
+public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
+  /** The patience of a step or participant that sets none. */
+  public static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  /** Before the first response. */
+  public static final Deferral NONE = new Deferral(null, 0, false);
+
+  /** After a response from the participant. */
+  public static final Deferral SENT = new Deferral(null, 0, true);
+
+  private static final Deferral EXHAUSTED = new Deferral(Instant.MIN, 0, true);
+  private static final Duration PATIENCE_MAX = Duration.ofDays(30);
+  private static final String GAVE_UP = "out of patience: ";
+  private static final Retry BACKOFF =
+      Retry.exponential(Duration.ofMillis(50), Duration.ofSeconds(2));
+
+  /** Checks a patience that the application has set. */
+  public static Duration requirePatience(String owner, Duration patience) {
+    if (patience.isNegative() || patience.compareTo(PATIENCE_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "%s: patience: %s (expected: >= 0, <= %s)".formatted(owner, patience, PATIENCE_MAX));
+    }
+    return patience;
+  }
+
+  /** Whether this verdict begins or continues a series. */
+  public static boolean appliesTo(Verdict.Unknown verdict) {
+    return verdict.isNotSent() || verdict.isInProgress();
+  }
+
+  /** The ordinary unknown outcome that a verdict counts as when the patience has run out. */
+  public static Verdict.Unknown exhausted(Verdict.Unknown verdict) {
+    return new Verdict.Unknown(GAVE_UP + verdict.cause());
+  }
+
+  /** The state after an attempt with this cause, so that patience is not granted for each one. */
+  public static Deferral afterAttempt(String cause) {
+    return cause.startsWith(GAVE_UP) ? EXHAUSTED : SENT;
+  }
+
+  /** The series with one more call. */
+  public Deferral plus(Verdict.Unknown verdict, Instant now) {
+    return new Deferral(since == null ? now : since, repeats + 1, wasSent || !verdict.isNotSent());
+  }
+
+  /** Whether there were calls, and all were rejected before they were sent. */
+  public boolean isUnsent() {
+    return since != null && !wasSent;
+  }
+
+  /** The backoff before the next call; {@code null} when the patience has run out. */
+  public @Nullable Duration backoff(
+      Verdict.Unknown verdict, Instant now, Duration patience, long seed) {
+    if (since == null || !now.isBefore(since.plus(patience))) {
+      return null;
+    }
+    Duration left = Duration.between(now, since.plus(patience));
+    Duration planned = BACKOFF.pauseAfter(repeats, seed);
+    return verdict.pause(planned.compareTo(left) < 0 ? planned : left);
+  }
+}

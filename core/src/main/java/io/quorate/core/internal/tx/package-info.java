@@ -1,0 +1,9 @@
+/**
+ * Implementation that the saga and commitment protocols share; not API. {@link
+ * io.quorate.core.internal.tx.Deferral} and {@link io.quorate.core.internal.tx.CrashCount} are the
+ * two ways in which a call is repeated without using up an attempt.
+ */
+@NullMarked
+package io.quorate.core.internal.tx;
+
+import org.jspecify.annotations.NullMarked;

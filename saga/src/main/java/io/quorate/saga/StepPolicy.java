@@ -1,0 +1,60 @@
+package io.quorate.saga;
+
+import io.quorate.core.internal.tx.Deferral;
+import io.quorate.core.retry.Retry;
+import io.quorate.core.tx.CallLimit;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of a {@link Step}. A step changes a copy before it publishes that in a final field,
+ * and never afterwards.
+ */
+final class StepPolicy<I> {
+  private static final Retry ACTION_RETRY =
+      Retry.exponential(Duration.ofMillis(50), Duration.ofSeconds(5)).attempts(3);
+  private static final Retry PIVOT_RETRY = ACTION_RETRY.attempts(20);
+  private static final Retry MUST_SUCCEED_RETRY = Retry.forever().attempts(30);
+
+  Retry retry;
+  Retry undoRetry = MUST_SUCCEED_RETRY;
+  Duration timeout = Duration.ofSeconds(30);
+  Duration patience = Deferral.PATIENCE;
+  @Nullable Function<I, String> lock;
+  Duration lockWait = Duration.ofSeconds(5);
+  Set<Class<? extends Throwable>> refusals = Set.of();
+  Optional<CallLimit> slots = Optional.empty();
+
+  /** Whether results come from the step's own codec, and not as bytes from a participant. */
+  boolean encodesResult;
+
+  private StepPolicy(Retry retry) {
+    this.retry = retry;
+  }
+
+  static <I> StepPolicy<I> defaults(StepKind kind) {
+    return new StepPolicy<>(
+        switch (kind) {
+          case COMPENSATABLE -> ACTION_RETRY;
+          case PIVOT -> PIVOT_RETRY;
+          case RETRIABLE -> MUST_SUCCEED_RETRY;
+        });
+  }
+
+  /** A copy with the given lock, which may be for another input type. */
+  <P> StepPolicy<P> copy(@Nullable Function<P, String> otherLock) {
+    StepPolicy<P> copy = new StepPolicy<>(retry);
+    copy.undoRetry = undoRetry;
+    copy.timeout = timeout;
+    copy.patience = patience;
+    copy.lock = otherLock;
+    copy.lockWait = lockWait;
+    copy.refusals = refusals;
+    copy.slots = slots;
+    copy.encodesResult = encodesResult;
+    return copy;
+  }
+}

@@ -1,0 +1,50 @@
+package io.quorate.saga;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.harness.Command;
+import io.quorate.harness.Release;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Earlier releases finish the sagas that this one has written. */
+@Tag("long")
+@Timeout(300)
+class RollbackTest {
+  private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01 a=b";
+
+  @Test
+  void sagas_with_a_trace_or_a_crash_count_survive_a_rollback(@TempDir Path root) throws Exception {
+    assumeTrue(Release.areAvailable(), Release.UNAVAILABLE);
+    var saga = RolledBackProcess.definition();
+    for (Release release : Release.earlier(RolledBackProcess.class)) {
+      Path directory = root.resolve(release.name());
+      try (var log = FileTransactionLog.open(directory)) {
+        Epoch epoch = log.acquire("new-release", Duration.ofSeconds(1));
+        byte[] input = saga.input().encode("lamp");
+        var protocol = new SagaProtocol<>(saga);
+        log.append(
+            epoch,
+            List.of(protocol.enlist(new TxId("traced"), input, log.now(), Optional.of(TRACE))));
+        log.append(epoch, Driven.begin(saga, "lamp").crashRepeatedly().crash(true).records());
+      }
+
+      String output =
+          Command.java(release.classPath(), RolledBackProcess.class.getName())
+              .with(directory, "traced", Driven.TX)
+              .runSuccessfully();
+
+      assertThat(output).as(release.name()).contains("traced Done", Driven.TX + " Done");
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.quorate.saga;
+
+import static io.quorate.saga.Shop.ORDER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
+import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+
+/** {@code Pending.waitingFor} names every call in flight. */
+class WaitingForTest extends Running {
+  private final Shop shop = new Shop();
+
+  private static List<String> waitingFor(Outcome<?> outcome) {
+    return ((Outcome.Pending<?>) outcome).waitingFor();
+  }
+
+  @Test
+  void the_records_alone_name_the_compensations_in_flight() {
+    var parallel = Driven.begin(shop.placeOrder(), ORDER).perform("hold").perform("authorize");
+    parallel.reply("capture", Driven.NO);
+    assertThat(waitingFor(parallel.read().outcome()))
+        .containsExactlyInAnyOrder("hold", "authorize");
+
+    var inLine = Driven.begin(shop.inLine(), ORDER).perform("hold").perform("authorize");
+    inLine.reply("capture", Driven.NO);
+    assertThat(waitingFor(inLine.read().outcome())).containsExactly("authorize");
+    assertThat(waitingFor(inLine.ok("~authorize").read().outcome())).containsExactly("hold");
+  }
+
+  @Test
+  void the_holder_names_a_call_whose_predecessor_is_not_durable_yet() throws Exception {
+    CountDownLatch packing = new CountDownLatch(1);
+    var saga =
+        SagaDefinition.named("order", 1, String.class)
+            .then(steps.retriable("pick", (c, order) -> {}))
+            .then(
+                steps.retriable(
+                    "pack",
+                    (c, order) -> {
+                      packing.countDown();
+                      new CountDownLatch(1).await();
+                    }))
+            .durability(Durability.START_DURABLE)
+            .build();
+    var config =
+        JdbcLogConfig.builder(database).createTables(true).lazyFlushAfter(Duration.ofMinutes(1));
+    var sagas =
+        opened(SagaCoordinator.open(opened(JdbcTransactionLog.open(config.build())), QUICK, saga));
+
+    sagas.run(saga, ID, "lamp", Duration.ZERO);
+    packing.await();
+
+    assertThat(waitingFor(sagas.outcome(ID).orElseThrow())).containsExactly("pack");
+  }
+
+  @Test
+  void a_standby_names_the_call_that_the_holder_has_in_flight() throws Exception {
+    var saga = saga(1, steps.pivot("pay", (c, order) -> new CountDownLatch(1).await()));
+    open(saga);
+    SagaCoordinator standby = opened(SagaCoordinator.join(log(), QUICK, saga));
+
+    // A wait that ends before the first poll has nothing to report.
+    Outcome<?> outcome;
+    do {
+      outcome = standby.run(saga, ID, "lamp", Duration.ofMillis(100));
+    } while (waitingFor(outcome).isEmpty());
+
+    assertThat(waitingFor(outcome)).containsExactly("pay");
+  }
+}
