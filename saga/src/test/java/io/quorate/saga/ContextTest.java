@@ -34,7 +34,7 @@ class ContextTest extends Running {
         1,
         steps.compensatableCall(
             "reserve",
-            Codec.nothing(),
+            Codec.of(Void.class),
             (c, order) -> {
               note("reserve");
               return new Verdict.Ongoing(poll);

@@ -39,21 +39,6 @@ public final class SqlScript {
       Pattern.compile(
           "(?:create (table|index) if not exists|(?:insert|merge)(?: ignore)? into) (\\w+)");
 
-  /**
-   * Whether a relation is in the schema in which it would be created, or is visible and could not
-   * be created there.
-   */
-  private static final String EXISTS_IN_POSTGRESQL =
-      """
-      select 1 from pg_class c join pg_namespace n on n.oid = relnamespace
-      where relname = '%s' and (nspname = current_schema()
-        or (pg_table_is_visible(c.oid) and not has_schema_privilege(current_schema(), 'create')))
-      """;
-
-  private static final String EXISTS =
-      "select 1 from information_schema.%1$s where %2$s_schema = schema()"
-          + " and lower(%2$s_name) = '%3$s'";
-
   private final List<String> statements = new ArrayList<>();
 
   private SqlScript() {}
@@ -124,9 +109,18 @@ public final class SqlScript {
     if (kind == null) {
       query = "select 1 from " + name;
     } else if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
-      query = EXISTS_IN_POSTGRESQL.formatted(name);
+      // In the schema in which it would be created; or visible, and it could not be created there.
+      query =
+          """
+          select 1 from pg_class c join pg_namespace n on n.oid = relnamespace
+          where relname = '%s' and (nspname = current_schema() or (pg_table_is_visible(c.oid)
+            and not has_schema_privilege(current_schema(), 'create')))
+          """
+              .formatted(name);
     } else {
-      query = EXISTS.formatted(kind.equals("table") ? "tables" : "indexes", kind, name);
+      query =
+          "select 1 from information_schema.%1$s where %2$s_schema = schema() and lower(%2$s_name) = '%3$s'"
+              .formatted(kind.equals("table") ? "tables" : "indexes", kind, name);
     }
     try (ResultSet row = statement.executeQuery(query)) {
       return row.next();

@@ -53,11 +53,13 @@ final class JdbcLogSchemaTest {
 
   /** The tables and indexes of a schema. */
   static List<String> relations(String schema) throws SQLException {
-    String sql = "select relname from pg_class where relnamespace = '%s'::regnamespace order by 1";
+    String sql =
+        "select relname from pg_class where relnamespace = '%s'::regnamespace order by 1"
+            .formatted(schema);
     List<String> names = new ArrayList<>();
     try (Connection connection = on(schema).getConnection();
         Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql.formatted(schema))) {
+        ResultSet row = statement.executeQuery(sql)) {
       while (row.next()) {
         names.add(row.getString(1));
       }

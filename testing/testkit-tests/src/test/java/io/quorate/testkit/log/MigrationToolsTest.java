@@ -1,5 +1,6 @@
 package io.quorate.testkit.log;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.barrier.Barrier;
@@ -36,7 +37,7 @@ final class MigrationToolsTest {
 
   @TempDir Path directory;
 
-  private enum Tool {
+  enum Tool {
     SPRING,
     FLYWAY,
     LIQUIBASE
@@ -54,6 +55,10 @@ final class MigrationToolsTest {
     PGSimpleDataSource source = PostgresServer.dataSource("migrations");
     source.setCurrentSchema(schema);
     return source;
+  }
+
+  private static List<String> relations(PGSimpleDataSource source) throws SQLException {
+    return JdbcLogSchemaTest.relations(requireNonNull(source.getCurrentSchema()));
   }
 
   private void migrate(Tool tool, DataSource source, Path script) throws Exception {
@@ -91,9 +96,9 @@ final class MigrationToolsTest {
       migrate(tool, migrated, script);
     }
 
-    assertThat(JdbcLogSchemaTest.relations(migrated.getCurrentSchema()))
+    assertThat(relations(migrated))
         .filteredOn(name -> name.startsWith("tx_"))
-        .isEqualTo(JdbcLogSchemaTest.relations(expected.getCurrentSchema()));
+        .isEqualTo(relations(expected));
     try (var log = JdbcTransactionLog.open(JdbcLogConfig.builder(migrated).build())) {
       assertThat(log.acquire("node-1", Duration.ofMinutes(1)).number()).isEqualTo(1);
     }

@@ -37,22 +37,6 @@ final class PostgresTables implements LogTables {
   /** Takes the milliseconds as its parameter. */
   static final String IDLE_TIMEOUT = "set_config('idle_in_transaction_session_timeout', ?, true)";
 
-  /**
-   * The idle timeout misses a session that has received half a statement or cannot send its result,
-   * and one of an older release. A role may terminate its own sessions. The last condition spares a
-   * session that has locked the row of another shard, whose lease may be longer.
-   */
-  private static final String TERMINATE_SILENT =
-      """
-      select count(pg_terminate_backend(pid)) from pg_stat_activity
-      where datname = current_database() and usename = session_user and wait_event_type = 'Client'
-        and state_change < clock_timestamp() - ? * interval '1 millisecond'
-        and pid in (
-          select pid from pg_locks
-          where relation = ?::regclass and mode in ('RowShareLock', 'RowExclusiveLock'))
-        and not exists (select from %s where shard <> ? and xmax = backend_xid)
-      """;
-
   /** For one transaction: behind a pooler, what is set for a session reaches other clients. */
   private static final String READ_COMMITTED = "set transaction isolation level read committed;";
 
@@ -164,10 +148,25 @@ final class PostgresTables implements LogTables {
     }
   }
 
+  /**
+   * The idle timeout misses a session that has received half a statement or cannot send its result,
+   * and one of an older release. A role may terminate its own sessions. The last condition spares a
+   * session that has locked the row of another shard, whose lease may be longer.
+   */
   @Override
   public int terminateSilentSessions(Connection connection) throws SQLException {
-    try (PreparedStatement terminate =
-        connection.prepareStatement(TERMINATE_SILENT.formatted(epochTable))) {
+    String sql =
+        """
+        select count(pg_terminate_backend(pid)) from pg_stat_activity
+        where datname = current_database() and usename = session_user and wait_event_type = 'Client'
+          and state_change < clock_timestamp() - ? * interval '1 millisecond'
+          and pid in (
+            select pid from pg_locks
+            where relation = ?::regclass and mode in ('RowShareLock', 'RowExclusiveLock'))
+          and not exists (select from %s where shard <> ? and xmax = backend_xid)
+        """
+            .formatted(epochTable);
+    try (PreparedStatement terminate = connection.prepareStatement(sql)) {
       terminate.setLong(1, timeouts.idleMillis());
       terminate.setString(2, epochTable);
       terminate.setString(3, shard);

@@ -21,8 +21,10 @@ record TableNames(String prefix) {
         case POSTGRESQL -> {
           String sql =
               "select current_database(), nspname from pg_namespace where oid ="
-                  + " (select relnamespace from pg_class where oid = '%s'::regclass)";
-          try (ResultSet row = statement.executeQuery(sql.formatted(epoch))) {
+                  + " (select relnamespace from pg_class where oid = '"
+                  + epoch
+                  + "'::regclass)";
+          try (ResultSet row = statement.executeQuery(sql)) {
             row.next();
             yield qualified(row.getString(1), row.getString(2), tablePrefix);
           }
