@@ -76,7 +76,7 @@ public final class OperatorService implements AutoCloseable {
         new AddressBook(
             config.directory(), port, config.node(), PeerAddress.parse(advertised.toString()));
     OperatorService service =
-        new OperatorService(new Nodes(server, transport.cluster(), port, addresses));
+        new OperatorService(new Nodes(server, port.qualifiedCluster(), port, addresses));
     port.serve(
         service::answer,
         Map.of("alive", service::isAlive, "ready", service::isReady, "", service::isReady));

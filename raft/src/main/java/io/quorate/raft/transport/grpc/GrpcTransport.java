@@ -59,7 +59,7 @@ public final class GrpcTransport implements Transport {
   private record Stranger(int group, long node) {}
 
   private GrpcTransportConfig config;
-  private final Handshake handshake;
+  private volatile Handshake handshake;
   private final TokenBucket snapshotRate;
   private final Net net;
   private final ConcurrentMap<Long, Peer> peers = new ConcurrentHashMap<>();
@@ -201,6 +201,22 @@ public final class GrpcTransport implements Transport {
    */
   public void proxies(ProxyDetector detector) {
     net.use(requireNonNull(detector, "detector"));
+  }
+
+  void lineage(String lineage) {
+    lock.lock();
+    try {
+      if (receiver != null) {
+        throw new IllegalStateException("transport: started (expected: new)");
+      }
+      handshake = handshake.withLineage(lineage);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  String qualifiedCluster() {
+    return handshake.qualifiedCluster();
   }
 
   Net net() {

@@ -15,12 +15,35 @@ import org.jspecify.annotations.Nullable;
  * receiver and the versions of the wire format that the sender supports. The headers of the answer
  * name the highest version that both support. Immutable.
  *
+ * @param lineage see {@link Lineage}; empty for a cluster that was never restored
  * @param versionMin the lowest version that this node supports
  * @param versionMax the highest
  * @param authenticated whether clients are authenticated by certificates
  */
-record Handshake(String cluster, long node, int versionMin, int versionMax, boolean authenticated) {
+record Handshake(
+    String cluster,
+    String lineage,
+    long node,
+    int versionMin,
+    int versionMax,
+    boolean authenticated) {
   private static final Pattern VERSIONS = Pattern.compile("(\\d{1,6})-(\\d{1,6})");
+
+  Handshake(String cluster, long node, int versionMin, int versionMax, boolean authenticated) {
+    this(cluster, "", node, versionMin, versionMax, authenticated);
+  }
+
+  Handshake withLineage(String other) {
+    return new Handshake(cluster, other, node, versionMin, versionMax, authenticated);
+  }
+
+  /**
+   * The cluster's name with its lineage. No name contains the separator, so releases that have no
+   * lineages refuse a restored node too.
+   */
+  String qualifiedCluster() {
+    return lineage.isEmpty() ? cluster : cluster + "+" + lineage;
+  }
 
   /** A client that was accepted. */
   record Accepted(long from, int version) {}
@@ -28,7 +51,7 @@ record Handshake(String cluster, long node, int versionMin, int versionMax, bool
   /** The headers with which this node calls another one. */
   Metadata introduce(long to) {
     Metadata headers = new Metadata();
-    headers.put(Wire.CLUSTER, cluster);
+    headers.put(Wire.CLUSTER, qualifiedCluster());
     headers.put(Wire.FROM, Long.toUnsignedString(node));
     headers.put(Wire.TO, Long.toUnsignedString(to));
     headers.put(Wire.VERSION, versionMin + "-" + versionMax);
@@ -75,7 +98,7 @@ record Handshake(String cluster, long node, int versionMin, int versionMax, bool
     if (theirs == null || from == 0 || to == 0 || !range.matches()) {
       return PeerRefusal.MALFORMED;
     }
-    if (!theirs.equals(cluster)) {
+    if (!theirs.equals(qualifiedCluster())) {
       return PeerRefusal.OTHER_CLUSTER;
     }
     if (to != node) {

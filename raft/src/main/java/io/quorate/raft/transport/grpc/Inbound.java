@@ -48,8 +48,12 @@ final class Inbound {
     };
   }
 
-  private static ServerCall.Listener<ByteBuffer> alive(ServerCall<ByteBuffer, InputStream> call) {
-    call.close(Status.OK, new Metadata());
+  private ServerCall.Listener<ByteBuffer> alive(ServerCall<ByteBuffer, InputStream> call) {
+    Metadata trailers = new Metadata();
+    if (!handshake.lineage().isEmpty()) {
+      trailers.put(Wire.LINEAGE, handshake.lineage());
+    }
+    call.close(Status.OK, trailers);
     return new ServerCall.Listener<>() {};
   }
 

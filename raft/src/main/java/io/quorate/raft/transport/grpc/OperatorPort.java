@@ -166,6 +166,11 @@ public final class OperatorPort implements AutoCloseable {
     }
   }
 
+  /** Returns the name of the cluster, with its {@link Lineage} if it has one. */
+  public String qualifiedCluster() {
+    return transport.qualifiedCluster();
+  }
+
   /** Where it listens. */
   public PeerAddress address() {
     return new PeerAddress(transport.config().bind().host(), transport.port());

@@ -50,7 +50,7 @@ final class Wire {
   static final MethodDescriptor<InputStream, ByteBuffer> HEALTH =
       CALL.toBuilder().setFullMethodName("grpc.health.v1.Health/Check").build();
 
-  /** The client's cluster. */
+  /** The client's cluster, with its lineage if it has one. */
   static final Metadata.Key<String> CLUSTER = key("quorate-cluster");
 
   /** The client's node id; decimal, unsigned. */
@@ -64,6 +64,9 @@ final class Wire {
    * one.
    */
   static final Metadata.Key<String> VERSION = key("quorate-wire");
+
+  /** Trailer of {@link #ALIVE}: the server's {@link Lineage}; earlier releases omit it. */
+  static final Metadata.Key<String> LINEAGE = key("quorate-lineage");
 
   /** Trailer: the {@link PeerRefusal}. */
   static final Metadata.Key<String> REFUSAL = key("quorate-refusal");

@@ -2,6 +2,7 @@ package io.quorate.raft.transport.grpc;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
@@ -31,13 +32,19 @@ class GrpcRefusalTest {
 
   private GrpcTransport start(
       String cluster, long node, Map<Long, PeerAddress> peers, int min, int max, Recorder to) {
+    GrpcTransport transport = create(cluster, node, peers, min, max);
+    transport.start(to);
+    return transport;
+  }
+
+  private GrpcTransport create(
+      String cluster, long node, Map<Long, PeerAddress> peers, int min, int max) {
     GrpcTransportConfig config =
         GrpcNodes.patient(
                 GrpcTransportConfig.builder(cluster, node, new PeerAddress(GrpcNodes.HOST, 0)))
             .peers(peers)
             .build();
     GrpcTransport transport = new GrpcTransport(config, min, max);
-    transport.start(to);
     started.add(transport);
     return transport;
   }
@@ -70,6 +77,25 @@ class GrpcRefusalTest {
   void a_node_of_another_cluster_is_refused() throws Exception {
     GrpcTransport two = start("theirs", 2, Map.of(), 1, 1, second);
     refused(start("ours", 1, at(2, two), 1, 1, first), 2, PeerRefusal.OTHER_CLUSTER);
+  }
+
+  @Test
+  void a_node_of_another_lineage_is_refused_but_can_ask_for_it() throws Exception {
+    GrpcTransport two = create("c", 2, Map.of(), 1, 2);
+    Lineage.set(two, "abc");
+    two.start(second);
+    GrpcTransport one = start("c", 1, at(2, two), 1, 2, first);
+    refused(one, 2, PeerRefusal.OTHER_CLUSTER);
+    assertThat(Lineage.ofPeers(create("c", 3, at(1, one), 1, 2))).isEqualTo(Map.of(1L, ""));
+
+    GrpcTransport three = create("c", 3, at(2, two), 1, 2);
+    assertThat(Lineage.ofPeers(three)).isEqualTo(Map.of(2L, "abc"));
+    assertThatThrownBy(() -> Lineage.set(three, "a+b")).hasMessageStartingWith("lineage: 'a+b'");
+    Lineage.set(three, "abc");
+    three.start(new Recorder());
+    three.send(0, 2, new Message.TermIsOver(1));
+    assertThat(second.next().message()).isEqualTo(new Message.TermIsOver(1));
+    assertThatThrownBy(() -> Lineage.set(three, "")).isInstanceOf(IllegalStateException.class);
   }
 
   @Test
