@@ -5,6 +5,7 @@ import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.raft.core.HardState;
 import io.quorate.raft.core.Restored;
+import io.quorate.raft.internal.NodeIdText;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.Payload;
 import io.quorate.raft.membership.Membership;
@@ -69,8 +70,7 @@ public final class RecoverTool {
 
   private static NodeIds voters(String list) {
     try {
-      return NodeIds.of(
-          Arrays.stream(list.split(",", -1)).mapToLong(Long::parseUnsignedLong).toArray());
+      return NodeIds.of(Arrays.stream(list.split(",", -1)).mapToLong(NodeIdText::parse).toArray());
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
           "--force-members: %s (expected: node ids, separated by commas)".formatted(list), e);

@@ -6,6 +6,7 @@ import io.quorate.core.internal.Internal;
 import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.raft.internal.NodeIdText;
 import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.transport.grpc.GrpcTls;
 import io.quorate.raft.transport.grpc.PeerAddress;
@@ -116,7 +117,7 @@ public final class OperatorTool {
   private long node() {
     String value = arguments.required("--node");
     try {
-      long node = Long.parseUnsignedLong(value);
+      long node = NodeIdText.parse(value);
       if (node != 0) {
         return node;
       }

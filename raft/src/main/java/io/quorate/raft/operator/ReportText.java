@@ -1,5 +1,6 @@
 package io.quorate.raft.operator;
 
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,10 +52,17 @@ final class ReportText {
     return text.replaceAll("\\p{Cc}+", " ");
   }
 
+  /** Large ids are hashes, which other tools such as etcdctl print in hexadecimal. */
+  private static String id(String decimal) {
+    return decimal.matches("\\d{11,20}")
+        ? "%s (0x%s)".formatted(decimal, new BigInteger(decimal).toString(16))
+        : decimal;
+  }
+
   private static List<String> cells(GroupReport.Member member) {
     List<Object> cells =
         new ArrayList<>(
-            List.of(member.id(), Objects.toString(member.address(), UNKNOWN), member.kind()));
+            List.of(id(member.id()), Objects.toString(member.address(), UNKNOWN), member.kind()));
     NodeReport node = member.node();
     cells.addAll(
         node == null

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.wal.WalConfig;
+import io.quorate.harness.Ports;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftServer;
 import io.quorate.raft.ServerConfig;
@@ -105,6 +106,15 @@ final class OperatorToolTest {
     }
     assertThat(run("status @3 --wait"))
         .startsWith("0 group 0: node 1 leads, healthy; failures tolerated: 1");
+  }
+
+  @Test
+  void a_large_id_is_given_and_shown_in_hexadecimal_too() {
+    start(1, Membership.of(1));
+    assertThat(run("add @1 --learner --node 0xf3cfdf1fb4bcd63a --at 127.0.0.1:" + Ports.reserve()))
+        .startsWith("0 ");
+    assertThat(run("members @1"))
+        .contains(Long.toUnsignedString(0xf3cfdf1fb4bcd63aL) + " (0xf3cfdf1fb4bcd63a)");
   }
 
   /** The exit code and the output; {@code @N} is the address of a node. */
