@@ -61,10 +61,11 @@ public final class EtcdCluster implements AutoCloseable {
       throw new IllegalArgumentException("nodes: %d (expected: 1..%d)".formatted(nodes, NODES_MAX));
     }
     this.afterwards = afterwards;
+    HeapShare heap = new HeapShare(nodes);
     try {
       for (int node = 1; node <= nodes; node++) {
         Path its = directory.resolve("node" + node);
-        MemberSpec place = new MemberSpec(node, nodes, its, isDurable, network);
+        MemberSpec place = new MemberSpec(node, nodes, its, isDurable, network, heap);
         EtcdMember member = place.start(0);
         places.add(place);
         members.add(member);
@@ -161,17 +162,20 @@ public final class EtcdCluster implements AutoCloseable {
     }
   }
 
-  /** Stops a node without a farewell, as if its process were killed. */
+  /** Stops a node as if its process were killed: open calls fail with {@code UNAVAILABLE}. */
   public void kill(int node) {
     EtcdMember member = running(node);
     network.isolate(node);
     paused.remove(node);
     members.set(node - 1, null);
-    member.close();
+    places.get(node - 1).stop(member);
     connect();
   }
 
-  /** Starts a node again after {@link #kill}, with the data that it had. */
+  /**
+   * Starts a node again after {@link #kill}, with the data that it had. It serves clients once it
+   * has caught up with a leader.
+   */
   public void restart(int node) throws IOException {
     if (members.get(index(node)) != null) {
       throw new IllegalStateException("node: %d is running (expected: killed)".formatted(node));
@@ -273,7 +277,7 @@ public final class EtcdCluster implements AutoCloseable {
       EtcdMember member = members.get(at);
       if (member != null) {
         members.set(at, null);
-        member.close();
+        places.get(at).stop(member);
       }
     }
     afterwards.run();

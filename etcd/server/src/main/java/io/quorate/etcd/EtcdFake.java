@@ -42,6 +42,7 @@ public final class EtcdFake implements AutoCloseable {
   private final EtcdMachine machine = new EtcdMachine(this::nanos, ELECTION_TIMEOUT.toNanos());
   private final LocalGroup group = new LocalGroup(machine, thread);
   private final String name = InProcessServerBuilder.generateName();
+  private final HeapShare heap = new HeapShare(1);
   private final EtcdServer server;
   private final ManagedChannel channel;
 
@@ -56,12 +57,14 @@ public final class EtcdFake implements AutoCloseable {
             new EtcdServer.Identity(1, 1, members, ELECTION_TIMEOUT, Quota.defaultBytes()),
             machine,
             group,
-            Runnable::run);
+            Runnable::run,
+            heap.options());
     try {
       server.start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    heap.started(1, machine.keys());
     channel = InProcessChannelBuilder.forName(name).build();
   }
 
@@ -113,5 +116,6 @@ public final class EtcdFake implements AutoCloseable {
   public void close() {
     channel.shutdownNow();
     server.close();
+    heap.stopped(1);
   }
 }

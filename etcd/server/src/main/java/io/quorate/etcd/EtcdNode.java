@@ -18,11 +18,11 @@ import java.nio.file.Path;
  */
 public final class EtcdNode implements AutoCloseable {
   private final EtcdMember member;
-  private final Runnable afterwards;
+  private final Runnable stop;
 
-  private EtcdNode(EtcdMember member, Runnable afterwards) {
+  private EtcdNode(EtcdMember member, Runnable stop) {
     this.member = member;
-    this.afterwards = afterwards;
+    this.stop = stop;
   }
 
   /**
@@ -58,9 +58,16 @@ public final class EtcdNode implements AutoCloseable {
 
   private static EtcdNode start(Path directory, boolean isDurable, int port, Runnable afterwards)
       throws IOException {
-    EtcdMember member = new MemberSpec(1, 1, directory, isDurable, new LocalNetwork()).start(port);
+    MemberSpec spec =
+        new MemberSpec(1, 1, directory, isDurable, new LocalNetwork(), new HeapShare(1));
+    EtcdMember member = spec.start(port);
     member.node().campaign(); // Nobody else can lead.
-    return new EtcdNode(member, afterwards);
+    return new EtcdNode(
+        member,
+        () -> {
+          spec.stop(member);
+          afterwards.run();
+        });
   }
 
   /** The port that clients connect to. */
@@ -76,7 +83,6 @@ public final class EtcdNode implements AutoCloseable {
   /** Ends all calls and stops the node. Idempotent. */
   @Override
   public void close() {
-    member.close();
-    afterwards.run();
+    stop.run();
   }
 }

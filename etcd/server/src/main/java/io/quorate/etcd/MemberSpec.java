@@ -3,6 +3,7 @@ package io.quorate.etcd;
 import io.quorate.core.wal.FileSystemDisk;
 import io.quorate.core.wal.WalConfig;
 import io.quorate.etcd.api.Member;
+import io.quorate.etcd.internal.UnsyncedDisk;
 import io.quorate.etcd.machine.Quota;
 import io.quorate.etcd.server.EtcdMember;
 import io.quorate.etcd.server.EtcdServer;
@@ -28,8 +29,10 @@ import java.util.stream.LongStream;
  * @param directory of its data
  * @param isDurable whether what it acknowledges is fsynced
  * @param network that connects it with the others
+ * @param heap the memory of its cluster
  */
-record MemberSpec(long id, int members, Path directory, boolean isDurable, LocalNetwork network) {
+record MemberSpec(
+    long id, int members, Path directory, boolean isDurable, LocalNetwork network, HeapShare heap) {
   static final String HOST = "127.0.0.1";
 
   /** That of an etcd with its defaults: clients see it in the shortest time of a lease. */
@@ -73,9 +76,16 @@ record MemberSpec(long id, int members, Path directory, boolean isDurable, Local
                 .build(),
             Membership.of(ids),
             EtcdServer.sockets(
-                List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)), null));
+                List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)), null),
+            heap.options());
+    heap.started(id, member.machine().keys());
     member.server().advertise(List.of(endpoint(member)));
     return member;
+  }
+
+  void stop(EtcdMember member) {
+    member.close();
+    heap.stopped(id);
   }
 
   static String endpoint(EtcdMember member) {

@@ -14,6 +14,7 @@ import io.quorate.etcd.api.MoveLeaderRequest;
 import io.quorate.etcd.api.RangeRequest;
 import io.quorate.etcd.api.StatusRequest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -177,6 +178,54 @@ class EtcdClusterTest {
           .maintenance()
           .hashKV(HashKVRequest.newBuilder().setRevision(revision).build())
           .getHash();
+    }
+  }
+
+  private static RangeRequest local(String key) {
+    return RangeRequest.newBuilder().setKey(bytes(key)).setSerializable(true).build();
+  }
+
+  @Test
+  void a_client_of_a_follower_reads_its_own_writes() throws Exception {
+    try (EtcdCluster cluster = EtcdCluster.start(3);
+        Client client = new Client(cluster.port(other(cluster, cluster.leader())))) {
+      for (int i = 0; i < 80; i++) {
+        long revision = client.put("key", "value");
+        assertThat(client.keys().range(local("key")).getKvs(0).getModRevision())
+            .isEqualTo(revision);
+      }
+    }
+  }
+
+  @Test
+  void a_restarted_node_serves_nothing_before_it_has_recovered() throws Exception {
+    try (EtcdCluster cluster = EtcdCluster.start(3)) {
+      try (Client client = new Client(cluster.port(1))) {
+        client.put("key", "value");
+      }
+      IntStream.rangeClosed(1, 3).forEach(cluster::kill);
+      cluster.restart(1);
+      try (Client client = new Client(cluster.port(1))) {
+        assertThatThrownBy(
+                () -> client.keys().withDeadlineAfter(Duration.ofMillis(300)).range(local("key")))
+            .hasMessageMatching("(?s)(DEADLINE_EXCEEDED|UNAVAILABLE).*");
+        var held = KVGrpc.newFutureStub(client.channel).range(local("key"));
+        cluster.heal();
+        assertThat(held.get().getCount()).isOne();
+      }
+    }
+  }
+
+  @Tag("long")
+  @Test
+  void a_call_that_a_node_without_a_quorum_holds_ends_as_unavailable() throws Exception {
+    try (EtcdCluster cluster = EtcdCluster.start(2)) {
+      IntStream.rangeClosed(1, 2).forEach(cluster::kill);
+      cluster.restart(1);
+      try (Client client = new Client(cluster.port(1))) {
+        assertThatThrownBy(() -> client.keys().range(local("key")))
+            .hasMessage("UNAVAILABLE: etcdserver: no leader");
+      }
     }
   }
 

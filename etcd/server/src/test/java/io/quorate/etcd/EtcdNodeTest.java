@@ -51,7 +51,7 @@ class EtcdNodeTest {
       ManagedChannel channel = connect(node);
       StatusResponse status =
           MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
-      assertThat(status.getVersion()).isEqualTo("3.4.23");
+      assertThat(status.getVersion()).isEqualTo("3.4.38");
       var members =
           ClusterGrpc.newBlockingStub(channel)
               .memberList(MemberListRequest.getDefaultInstance())

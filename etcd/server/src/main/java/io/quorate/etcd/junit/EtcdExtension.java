@@ -2,6 +2,8 @@ package io.quorate.etcd.junit;
 
 import io.quorate.etcd.EtcdCluster;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -10,8 +12,9 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Gives tests a cluster. In a static field it starts once for all tests of the class; before each
- * test it is healed and emptied. In another field each test has a cluster of its own.
+ * Gives tests a cluster. In a static field it starts once for all tests of the class and its {@code
+ * Nested} classes, and is healed and emptied before each test. In an instance field each test has a
+ * cluster of its own.
  *
  * <pre>{@code
  * @RegisterExtension static final EtcdExtension ETCD = EtcdExtension.of(3);
@@ -27,7 +30,9 @@ public final class EtcdExtension
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   private final int nodes;
   private @Nullable EtcdCluster cluster;
-  private boolean isShared;
+
+  /** The ids of the running test classes that share the cluster: one, and those nested in it. */
+  private final Set<String> classes = new HashSet<>();
 
   private EtcdExtension(int nodes) {
     this.nodes = nodes;
@@ -53,13 +58,15 @@ public final class EtcdExtension
 
   @Override
   public void beforeAll(ExtensionContext context) throws IOException {
-    isShared = true;
-    cluster = EtcdCluster.start(nodes);
+    if (classes.isEmpty()) {
+      cluster = EtcdCluster.start(nodes);
+    }
+    classes.add(context.getUniqueId());
   }
 
   @Override
   public void beforeEach(ExtensionContext context) throws IOException {
-    if (isShared) {
+    if (!classes.isEmpty()) {
       cluster().heal();
       cluster().clear();
     } else {
@@ -69,13 +76,18 @@ public final class EtcdExtension
 
   @Override
   public void afterEach(ExtensionContext context) {
-    if (!isShared) {
-      cluster().close();
-    }
+    closeUnlessShared();
   }
 
   @Override
   public void afterAll(ExtensionContext context) {
-    cluster().close();
+    classes.remove(context.getUniqueId());
+    closeUnlessShared();
+  }
+
+  private void closeUnlessShared() {
+    if (classes.isEmpty() && cluster != null) {
+      cluster.close();
+    }
   }
 }

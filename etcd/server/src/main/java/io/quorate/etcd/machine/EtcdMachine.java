@@ -22,10 +22,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +39,15 @@ import org.jspecify.annotations.Nullable;
  * another term has begun when the command is applied, it changes nothing: the new leader may have
  * renewed the lease. Nor does it if a command has renewed the lease meanwhile.
  *
+ * <p><b>Recovery.</b> After a start the state is that of the last snapshot, and the node cannot
+ * tell which entries of its log are committed. It has recovered once a linearizable read has
+ * succeeded: then it has everything that it had before the restart.
+ *
  * @hidden
  */
 @Internal
 public final class EtcdMachine implements StateMachine {
   private static final int SNAPSHOT_VERSION = 1;
-  private static final long PROGRESS_NANOS = Duration.ofMinutes(10).toNanos();
 
   /** How many leases are revoked in one tick at most. */
   private static final int REVOKED_MAX = 100;
@@ -80,6 +83,11 @@ public final class EtcdMachine implements StateMachine {
   /** Whether this node leads, and has applied all commands of earlier leaders. */
   private boolean isReady;
 
+  /** Whether the read of {@link #catchUp} is in flight. */
+  private boolean isCatchingUp;
+
+  private final CompletableFuture<Void> recovered = new CompletableFuture<>();
+
   /**
    * A node with an empty state.
    *
@@ -89,7 +97,7 @@ public final class EtcdMachine implements StateMachine {
   public EtcdMachine(LongSupplier nanos, long electionNanos) {
     this.nanos = nanos;
     this.electionNanos = electionNanos;
-    watches = new Watches(state.keys(), nanos, PROGRESS_NANOS, this::later);
+    watches = new Watches(state.keys(), nanos, Watches.PROGRESS_INTERVAL.toNanos(), this::later);
   }
 
   private void later(Runnable task) {
@@ -175,6 +183,19 @@ public final class EtcdMachine implements StateMachine {
     return response.build();
   }
 
+  /**
+   * Runs a task once the state is recovered: on the state machine's thread, or immediately if it
+   * has been already. Clients must not see the state before that. Any thread may call this.
+   */
+  public void whenRecovered(Runnable task) {
+    var unused = recovered.thenRun(task);
+  }
+
+  /** Drops the published members, for a state from which another cluster is restored. */
+  public void forgetMembers() {
+    state.replaceMembers(List.of());
+  }
+
   /** Whether this node measures the time of leases. */
   public boolean isReady() {
     return isReady;
@@ -204,34 +225,46 @@ public final class EtcdMachine implements StateMachine {
         next.role() == Role.LEADER && (role.role() != Role.LEADER || role.term() != next.term());
     role = next;
     isReady &= next.role() == Role.LEADER && !begins;
-    if (begins) {
-      begin(next.term());
-    }
+    isCatchingUp = false;
+    catchUp();
   }
 
-  /** A read is answered only after the first entry of this term is applied. */
-  private void begin(long term) {
-    if (group == null) {
+  /**
+   * Starts a linearizable read if this node has yet to recover, or is a new leader: the read
+   * completes only after all commands of earlier terms are applied. If it fails, the next tick
+   * starts another one.
+   */
+  private void catchUp() {
+    boolean isNeeded =
+        role.role() == Role.LEADER ? !isReady : role.leader() != 0 && !recovered.isDone();
+    if (group == null || isCatchingUp || !isNeeded) {
       return;
     }
+    isCatchingUp = true;
+    RoleChange asked = role;
     var unused =
         group
-            .read(() -> role.term() == term)
+            .read(() -> caughtUp(asked))
             .whenComplete(
-                (isCurrent, failed) -> {
-                  if (failed == null && isCurrent) {
-                    long now = nanos.getAsLong();
-                    clock.clear();
-                    revoking.clear();
-                    state
-                        .leases()
-                        .all()
-                        .forEach(
-                            lease ->
-                                clock.begin(lease.id(), lease.ttlSeconds(), now, electionNanos));
-                    isReady = true;
+                (done, failed) -> {
+                  if (failed != null) {
+                    later(() -> isCatchingUp = false);
                   }
                 });
+  }
+
+  private boolean caughtUp(RoleChange asked) {
+    if (asked.equals(role) && role.role() == Role.LEADER && !isReady) {
+      long now = nanos.getAsLong();
+      clock.clear();
+      revoking.clear();
+      state
+          .leases()
+          .all()
+          .forEach(lease -> clock.begin(lease.id(), lease.ttlSeconds(), now, electionNanos));
+      isReady = true;
+    }
+    return recovered.complete(null);
   }
 
   /** Whether a lease has ended and is not revoked yet. */
@@ -243,6 +276,7 @@ public final class EtcdMachine implements StateMachine {
   public void tick() {
     state.keys().reclaim(RECLAIMED_MAX);
     watches.tick();
+    catchUp();
     if (!isReady || group == null) {
       return;
     }
@@ -256,7 +290,9 @@ public final class EtcdMachine implements StateMachine {
                 ended.renewals(),
                 LeaseRevokeRequest.newBuilder().setID(lease).build());
         var unused =
-            group.propose(command).whenComplete((result, failed) -> revoking.remove(lease));
+            group
+                .propose(command)
+                .whenComplete((result, failed) -> later(() -> revoking.remove(lease)));
       }
     }
   }

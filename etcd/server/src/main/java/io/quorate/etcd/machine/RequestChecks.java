@@ -38,7 +38,12 @@ public final class RequestChecks {
 
   /** Refuses a command that is too large to be proposed. */
   public static byte[] requireSize(byte[] command) {
-    if (command.length > REQUEST_BYTES_MAX) {
+    return requireSize(command, REQUEST_BYTES_MAX);
+  }
+
+  /** Refuses a command of more than {@code bytesMax} bytes. */
+  public static byte[] requireSize(byte[] command, int bytesMax) {
+    if (command.length > bytesMax) {
       throw EtcdError.REQUEST_TOO_LARGE.refused();
     }
     return command;
@@ -87,7 +92,12 @@ public final class RequestChecks {
    * @throws EtcdError.Refused if it breaks a rule
    */
   public static void check(TxnRequest request) {
-    check(request, TXN_OPERATIONS_MAX);
+    checkWithin(request, TXN_OPERATIONS_MAX);
+  }
+
+  /** The same with another limit than {@link #TXN_OPERATIONS_MAX}. */
+  public static void checkWithin(TxnRequest request, int operationsMax) {
+    check(request, operationsMax);
     written(request.getSuccessList());
     written(request.getFailureList());
   }

@@ -142,6 +142,7 @@ public final class WatchStream {
     for (Watcher watcher : watchers.values()) {
       if (watcher.wanted.getProgressNotify()
           && !behind.contains(watcher)
+          && !isAhead(watcher)
           && watcher.toldNanos - due <= 0
           && outlet.isReady()) {
         watcher.toldNanos = watches.nanos();
@@ -192,8 +193,23 @@ public final class WatchStream {
     }
     if (wantsProgress && behind.isEmpty()) {
       wantsProgress = false;
-      outlet.send(response(NO_WATCHER).build());
+      if (watchers.values().stream().noneMatch(this::isAhead)) {
+        outlet.send(response(NO_WATCHER).build());
+      }
     }
+  }
+
+  /**
+   * Whether a watcher starts beyond the next revision. Its client resumes from the revision of a
+   * progress notification, so one from this node would move it backwards.
+   */
+  private boolean isAhead(Watcher watcher) {
+    return watcher.next > watches.store().revision() + 1;
+  }
+
+  /** Returns whether any watcher can still receive events. */
+  public boolean hasWatchers() {
+    return !watchers.isEmpty();
   }
 
   private void goOn() {

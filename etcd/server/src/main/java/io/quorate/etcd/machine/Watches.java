@@ -3,6 +3,7 @@ package io.quorate.etcd.machine;
 import io.quorate.core.internal.Internal;
 import io.quorate.etcd.store.KeySpace;
 import io.quorate.etcd.store.Store;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -15,9 +16,12 @@ import java.util.function.LongSupplier;
  */
 @Internal
 public final class Watches {
+  /** The default of {@link #progressInterval}, as in etcd. */
+  public static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(10);
+
   private final KeySpace keys;
   private final LongSupplier nanos;
-  private final long progressNanos;
+  private long progressNanos;
   private final Executor later;
   private final WatcherIndex index = new WatcherIndex();
   private final Set<WatchStream> streams = new LinkedHashSet<>();
@@ -37,6 +41,11 @@ public final class Watches {
     this.progressNanos = progressNanos;
     this.later = later;
     seen = keys.latest().revision();
+  }
+
+  /** Sets how long a watcher with {@code progress_notify} is idle before it is notified. */
+  public void progressInterval(Duration interval) {
+    progressNanos = interval.toNanos();
   }
 
   /** Begins a stream; {@link WatchStream#close} ends it. */

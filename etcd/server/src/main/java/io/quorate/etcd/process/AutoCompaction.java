@@ -1,9 +1,7 @@
 package io.quorate.etcd.process;
 
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayDeque;
-import java.util.Locale;
 
 /**
  * Decides when the history is compacted: to keep that of some time, or some number of revisions.
@@ -40,18 +38,9 @@ final class AutoCompaction {
   /** A number of hours, or a duration such as 1h30m. */
   private static Duration duration(Flags flags) {
     String text = flags.get(Flags.COMPACTION_RETENTION);
-    try {
-      Duration wanted =
-          text.matches("\\d{1,6}")
-              ? Duration.ofHours(Long.parseLong(text))
-              : Duration.parse("PT" + text.toUpperCase(Locale.ROOT));
-      if (!wanted.isNegative()) {
-        return wanted;
-      }
-    } catch (DateTimeParseException notOne) {
-      // Said below.
-    }
-    throw flags.wrong(Flags.COMPACTION_RETENTION, "hours, or a duration like 1h30m");
+    return text.matches("\\d{1,6}")
+        ? Duration.ofHours(Long.parseLong(text))
+        : flags.duration(Flags.COMPACTION_RETENTION, "hours, or a duration like 1h30m");
   }
 
   /** The revision to compact now; 0 for none. */

@@ -61,6 +61,16 @@ record Cluster(long id, long self, List<Member> members) {
         List.copyOf(members.values()));
   }
 
+  /** Returns the same cluster, in which this member has another name. */
+  Cluster renamed(String name) {
+    return new Cluster(
+        id,
+        self,
+        members.stream()
+            .map(each -> each.getID() == self ? each.toBuilder().setName(name).build() : each)
+            .toList());
+  }
+
   Membership voters() {
     return Membership.of(members.stream().mapToLong(Member::getID).toArray());
   }

@@ -3,13 +3,16 @@ package io.quorate.etcd.process;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.ServerBuilder;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.wal.WalException;
 import io.quorate.etcd.api.CompactionRequest;
+import io.quorate.etcd.internal.EtcdVersion;
+import io.quorate.etcd.internal.ServerOptions;
 import io.quorate.etcd.machine.Command;
 import io.quorate.etcd.machine.Quota;
+import io.quorate.etcd.machine.Watches;
 import io.quorate.etcd.server.EtcdMember;
 import io.quorate.etcd.server.EtcdServer;
 import io.quorate.etcd.server.MemberChanges;
@@ -23,43 +26,109 @@ import io.quorate.raft.operator.OperatorService;
 import io.quorate.raft.operator.RaftOperator;
 import io.quorate.raft.storage.StorageException;
 import io.quorate.raft.transport.TransportException;
-import io.quorate.raft.transport.grpc.GrpcTls;
 import io.quorate.raft.transport.grpc.GrpcTransport;
-import io.quorate.raft.transport.grpc.GrpcTransportConfig;
-import io.quorate.raft.transport.grpc.PeerAddress;
-import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** A node as a process of its own, until it is asked to end. */
+/** A node as a process of its own. It runs until it is signalled, or its cluster refuses it. */
 public final class EtcdProcess implements AutoCloseable {
+  /** The largest request that etcd recommends. */
+  private static final int REQUEST_BYTES_MAX = 10 << 20;
+
+  /** Not static: {@link #main} configures logging first. */
+  private final Logger log = LoggerFactory.getLogger(EtcdProcess.class);
+
+  private final Flags flags;
   private final EtcdMember member;
-  private final StatusPages pages;
+  private final @Nullable MetricsListener metrics;
+  private final RefusalWatch refusals;
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("quorate-etcd-compaction").factory());
+          Thread.ofPlatform().daemon().name("quorate-etcd-process").factory());
 
-  private EtcdProcess(EtcdMember member, StatusPages pages, AutoCompaction compaction) {
-    this.member = member;
-    this.pages = pages;
-    var unused =
-        timer.scheduleWithFixedDelay(
-            () -> member.node().execute(() -> compact(compaction)), 1, 1, SECONDS);
+  /** Checks all flags, and only then opens the directory and the sockets. */
+  private EtcdProcess(Flags given) throws IOException {
+    DataDirectory directory = new DataDirectory(given);
+    flags = directory.flags();
+    Cluster cluster =
+        Cluster.of(flags).renamed((given.isGiven(Flags.NAME) ? given : flags).get(Flags.NAME));
+    Urls clients = Urls.of(flags, Flags.LISTEN_CLIENT_URLS);
+    List<String> advertised = clientUrls(flags);
+    CoreConfig core = core(flags, cluster);
+    EtcdServer.Identity identity = identity(flags, cluster, core);
+    ServerOptions options = options(flags);
+    AutoCompaction compaction = AutoCompaction.of(flags, Ticker.system().nanos());
+    metrics =
+        flags.isSet(Flags.LISTEN_METRICS_URLS)
+            ? new MetricsListener(Urls.of(flags, Flags.LISTEN_METRICS_URLS).addresses())
+            : null;
+    ServerBuilder<?> sockets =
+        EtcdServer.sockets(clients.addresses(), Endpoints.tls(flags, clients));
+    ServerConfig config = ServerConfig.of(cluster.self(), DataDirectory.path(given));
+    GrpcTransport transport = new GrpcTransport(Endpoints.transport(flags, cluster));
+    RaftServer raft =
+        directory.open(metrics == null ? config : config.telemetry(metrics.telemetry()), transport);
+    RaftOperator operator =
+        OperatorService.start(raft, transport, requireNonNull(cluster.peers().get(cluster.self())))
+            .operator();
+    Membership voters = directory.isFounder() ? cluster.voters() : Membership.NONE;
+    member = EtcdMember.start(identity, raft, core, voters, sockets, options);
+    String token = flags.get(Flags.CLUSTER_TOKEN);
+    member
+        .server()
+        .allow(
+            new MemberChanges(member.node(), operator, urls -> MemberIds.member(urls, token)),
+            directory.isFounder());
+    member.server().advertise(advertised);
+    refusals = new RefusalWatch(transport);
+    try {
+      directory.upgrade(member.node());
+      begin(cluster, compaction);
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
+  }
+
+  static EtcdProcess start(Flags flags) throws IOException {
+    return new EtcdProcess(flags);
+  }
+
+  private void begin(Cluster cluster, AutoCompaction compaction) throws IOException {
+    if (metrics != null) {
+      metrics.start(member.server());
+    }
+    for (String name : flags.ignored()) {
+      log.warn("etcd.flag.ignored flag=--{}; it has no effect in this implementation", name);
+    }
+    // Test tools wait for these words in etcd's log.
+    member
+        .machine()
+        .whenRecovered(() -> log.info("etcd.recovered; ready to serve client requests"));
+    if (cluster.members().size() == 1) {
+      member.node().campaign();
+    }
+    Runnable everySecond =
+        () -> {
+          member.node().execute(() -> compact(compaction));
+          var unused = member.node().status().thenAccept(refusals::check);
+        };
+    var unused = timer.scheduleWithFixedDelay(everySecond, 1, 1, SECONDS);
+  }
+
+  /** Completes with instructions once the cluster has refused this member. */
+  CompletableFuture<String> excluded() {
+    return refusals.excluded();
   }
 
   private void compact(AutoCompaction compaction) {
@@ -85,7 +154,14 @@ public final class EtcdProcess implements AutoCloseable {
         System.out.println(Restore.run(all.subList(1, all.size())));
         return;
       }
-      serve(Flags.read(all, System.getenv()));
+      Flags flags = Flags.read(all, System.getenv());
+      if (flags.isOn(Flags.VERSION)) {
+        System.out.println("etcd Version: " + EtcdVersion.SERVER);
+        System.out.println("Implementation: quorate-etcd");
+        return;
+      }
+      LogFlags.properties(flags).forEach(System::setProperty);
+      serve(flags);
     } catch (IllegalArgumentException e) {
       System.exit(usage.reject(e, System.err));
     } catch (IOException
@@ -98,77 +174,40 @@ public final class EtcdProcess implements AutoCloseable {
     }
   }
 
-  private static void serve(Flags flags) throws IOException {
-    EtcdProcess process = start(flags);
+  private static void serve(Flags given) throws IOException {
+    EtcdProcess process = start(given);
+    Runtime.getRuntime().addShutdownHook(new Thread(process::close));
     System.out.printf(
         "etcd: ready, member %s of cluster %s, clients at %s%n",
         Long.toUnsignedString(process.member.node().self(), 16),
-        flags.get(Flags.CLUSTER_TOKEN),
-        String.join(",", clientUrls(flags)));
-    CountDownLatch end = new CountDownLatch(1);
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> {
-                  process.close();
-                  end.countDown();
-                }));
+        process.flags.get(Flags.CLUSTER_TOKEN),
+        String.join(",", clientUrls(given)));
     try {
-      end.await();
+      throw new IOException(process.excluded().get());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e);
     }
   }
 
-  static EtcdProcess start(Flags flags) throws IOException {
-    Cluster cluster = Cluster.of(flags);
-    Urls clients = Urls.of(flags, Flags.LISTEN_CLIENT_URLS);
-    CoreConfig core = core(flags, cluster);
+  private static EtcdServer.Identity identity(Flags flags, Cluster cluster, CoreConfig core) {
     long quota = flags.number(Flags.QUOTA_BYTES, 0);
-    quota = quota == 0 ? Quota.defaultBytes() : quota;
-    AutoCompaction compaction = AutoCompaction.of(flags, Ticker.system().nanos());
-    List<InetSocketAddress> metrics =
-        flags.isSet(Flags.LISTEN_METRICS_URLS)
-            ? Urls.of(flags, Flags.LISTEN_METRICS_URLS).addresses()
-            : List.of();
-    SslContext tls = tls(flags, clients);
-    GrpcTransport transport = new GrpcTransport(transport(flags, cluster));
-    boolean isFounder = isFounder(flags, cluster);
-    ServerConfig config = ServerConfig.of(cluster.self(), directory(flags));
-    RaftMetricsPage raftMetrics = metrics.isEmpty() ? null : new RaftMetricsPage();
-    RaftServer raft =
-        RaftServer.open(
-            raftMetrics == null ? config : config.telemetry(raftMetrics.telemetry()), transport);
-    RaftOperator operator =
-        OperatorService.start(raft, transport, requireNonNull(cluster.peers().get(cluster.self())))
-            .operator();
-    EtcdMember member =
-        EtcdMember.start(
-            new EtcdServer.Identity(
-                cluster.id(), cluster.self(), cluster.members(), core.electionTimeout(), quota),
-            raft,
-            core,
-            isFounder ? cluster.voters() : Membership.NONE,
-            EtcdServer.sockets(clients.addresses(), tls));
-    member
-        .server()
-        .allow(
-            new MemberChanges(
-                member.node(),
-                operator,
-                urls -> MemberIds.member(urls, flags.get(Flags.CLUSTER_TOKEN))),
-            isFounder);
-    member.server().advertise(clientUrls(flags));
-    if (cluster.members().size() == 1) {
-      member.node().campaign();
-    }
-    try {
-      return new EtcdProcess(
-          member, StatusPages.open(metrics, member, quota, raftMetrics), compaction);
-    } catch (IOException e) {
-      member.close();
-      throw e;
-    }
+    return new EtcdServer.Identity(
+        cluster.id(),
+        cluster.self(),
+        cluster.members(),
+        core.electionTimeout(),
+        quota == 0 ? Quota.defaultBytes() : quota);
+  }
+
+  private static ServerOptions options(Flags flags) {
+    Duration progress = flags.duration(Flags.PROGRESS_INTERVAL, "a duration like 5s");
+    return new ServerOptions(
+        flags.number(Flags.MAX_TXN_OPS, 1, Integer.MAX_VALUE),
+        flags.number(Flags.MAX_REQUEST_BYTES, 1, REQUEST_BYTES_MAX),
+        progress.isZero() ? Watches.PROGRESS_INTERVAL : progress,
+        bytes -> true);
   }
 
   private static CoreConfig core(Flags flags, Cluster cluster) {
@@ -183,25 +222,6 @@ public final class EtcdProcess implements AutoCloseable {
         .build();
   }
 
-  static Path directory(Flags flags) {
-    return Path.of(
-        flags.isSet(Flags.DATA_DIR) ? flags.get(Flags.DATA_DIR) : flags.get(Flags.NAME) + ".etcd");
-  }
-
-  private static boolean isFounder(Flags flags, Cluster cluster) {
-    String state = flags.get(Flags.CLUSTER_STATE);
-    if (!state.equals("new") && !state.equals("existing")) {
-      throw flags.wrong(Flags.CLUSTER_STATE, "new or existing");
-    }
-    if (state.equals("existing")
-        && cluster.members().size() == 1
-        && !Files.isDirectory(directory(flags).resolve("log"))) {
-      throw flags.wrong(
-          Flags.CLUSTER_STATE, "new: there is no data, and no other member in --" + Flags.CLUSTER);
-    }
-    return state.equals("new");
-  }
-
   private static List<String> clientUrls(Flags flags) {
     return Urls.of(
             flags,
@@ -211,79 +231,12 @@ public final class EtcdProcess implements AutoCloseable {
         .texts();
   }
 
-  private static GrpcTransportConfig transport(Flags flags, Cluster cluster) throws IOException {
-    Urls urls = Urls.of(flags, Flags.LISTEN_PEER_URLS);
-    if (urls.all().size() > 1) {
-      throw flags.wrong(Flags.LISTEN_PEER_URLS, "one URL");
-    }
-    GrpcTls tls = null;
-    if (urls.isEncrypted()) {
-      tls =
-          new GrpcTls(
-              file(flags, Flags.PEER_CERT_FILE).toPath(),
-              file(flags, Flags.PEER_KEY_FILE).toPath(),
-              file(flags, Flags.PEER_TRUSTED_CA_FILE).toPath(),
-              flags.isOn(Flags.PEER_CLIENT_CERT_AUTH));
-    }
-    String token = flags.get(Flags.CLUSTER_TOKEN);
-    if (tls != null) {
-      requireName(flags, tls.certificateChain(), GrpcTls.nameOf(token, cluster.self()));
-    }
-    InetSocketAddress own = urls.addresses().getFirst();
-    return GrpcTransportConfig.builder(
-            token, cluster.self(), new PeerAddress(own.getHostString(), own.getPort()))
-        .peers(cluster.peers())
-        .tls(tls)
-        .build();
-  }
-
-  /** The other members accept only a certificate with this member's name. */
-  private static void requireName(Flags flags, Path certificate, String name) throws IOException {
-    try (InputStream pem = Files.newInputStream(certificate)) {
-      X509Certificate own =
-          (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(pem);
-      Collection<List<?>> names = own.getSubjectAlternativeNames();
-      if (names != null && names.stream().anyMatch(each -> each.get(1).equals(name))) {
-        return;
-      }
-    } catch (CertificateException unreadable) {
-      throw flags.wrong(Flags.PEER_CERT_FILE, "a certificate, PEM");
-    }
-    throw flags.wrong(
-        Flags.PEER_CERT_FILE, "a certificate with the alternative name 'URI:%s'".formatted(name));
-  }
-
-  private static @Nullable SslContext tls(Flags flags, Urls clients) {
-    if (!clients.isEncrypted()) {
-      return null;
-    }
-    File certificate = file(flags, Flags.CERT_FILE);
-    File key = file(flags, Flags.KEY_FILE);
-    try {
-      boolean isMutual = flags.isOn(Flags.CLIENT_CERT_AUTH);
-      File trust = isMutual ? file(flags, Flags.TRUSTED_CA_FILE) : certificate;
-      return new GrpcTls(certificate.toPath(), key.toPath(), trust.toPath(), isMutual)
-          .serverContext();
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(
-          "--%s: %s, --%s: %s (expected: a certificate and its key, PEM): %s"
-              .formatted(Flags.CERT_FILE, certificate, Flags.KEY_FILE, key, e.getMessage()),
-          e);
-    }
-  }
-
-  private static File file(Flags flags, String name) {
-    File file = new File(flags.get(name));
-    if (!file.isFile()) {
-      throw flags.wrong(name, "a PEM file");
-    }
-    return file;
-  }
-
   @Override
   public void close() {
     timer.shutdownNow();
-    pages.close();
+    if (metrics != null) {
+      metrics.close();
+    }
     member.close();
   }
 }

@@ -1,11 +1,15 @@
 package io.quorate.etcd.process;
 
 import io.quorate.core.internal.cli.Arguments;
+import io.quorate.etcd.machine.RequestChecks;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The flags of a node. Names, defaults and environment variables are etcd's; a flag wins over its
@@ -35,6 +39,43 @@ final class Flags {
   static final String PEER_KEY_FILE = "peer-key-file";
   static final String PEER_TRUSTED_CA_FILE = "peer-trusted-ca-file";
   static final String PEER_CLIENT_CERT_AUTH = "peer-client-cert-auth";
+  static final String MAX_TXN_OPS = "max-txn-ops";
+  static final String MAX_REQUEST_BYTES = "max-request-bytes";
+  static final String PROGRESS_INTERVAL = "experimental-watch-progress-notify-interval";
+  static final String NO_FSYNC = "unsafe-no-fsync";
+  static final String LOG_LEVEL = "log-level";
+  static final String LOG_OUTPUTS = "log-outputs";
+  static final String DEBUG = "debug";
+
+  /** Has no environment variable: images use {@code ETCD_VERSION} for their own purposes. */
+  static final String VERSION = "version";
+
+  /**
+   * Flags of etcd that tune parts which do not exist here. They are accepted and have no effect.
+   */
+  private static final List<String> IGNORED =
+      List.of(
+          "backend-batch-interval",
+          "backend-batch-limit",
+          "grpc-keepalive-interval",
+          "grpc-keepalive-min-time",
+          "grpc-keepalive-timeout",
+          "log-format",
+          "logger",
+          "max-snapshots",
+          "max-wals",
+          "metrics",
+          "snapshot-count");
+
+  private static final List<String> IGNORED_SWITCHES =
+      List.of(
+          "enable-grpc-gateway",
+          "enable-pprof",
+          "enable-v2",
+          "experimental-initial-corrupt-check",
+          "initial-election-tick-advance",
+          "pre-vote",
+          "strict-reconfig-check");
 
   private static final String SWITCHED_OFF = "false";
 
@@ -62,9 +103,18 @@ final class Flags {
           Map.entry(PEER_CERT_FILE, ""),
           Map.entry(PEER_KEY_FILE, ""),
           Map.entry(PEER_TRUSTED_CA_FILE, ""),
-          Map.entry(PEER_CLIENT_CERT_AUTH, SWITCHED_OFF));
+          Map.entry(PEER_CLIENT_CERT_AUTH, SWITCHED_OFF),
+          Map.entry(MAX_TXN_OPS, Integer.toString(RequestChecks.TXN_OPERATIONS_MAX)),
+          Map.entry(MAX_REQUEST_BYTES, Integer.toString(RequestChecks.REQUEST_BYTES_MAX)),
+          Map.entry(PROGRESS_INTERVAL, "10m"),
+          Map.entry(NO_FSYNC, SWITCHED_OFF),
+          Map.entry(LOG_LEVEL, ""),
+          Map.entry(LOG_OUTPUTS, "default"),
+          Map.entry(DEBUG, SWITCHED_OFF),
+          Map.entry(VERSION, SWITCHED_OFF));
 
-  private final Map<String, String> values = new HashMap<>(DEFAULTS);
+  /** The flags that were given, as arguments or as variables. */
+  private final Map<String, String> values = new HashMap<>();
 
   private List<String> operands = List.of();
 
@@ -81,30 +131,28 @@ final class Flags {
     for (String name : DEFAULTS.keySet()) {
       String variable = "ETCD_" + name.replace('-', '_').toUpperCase(Locale.ROOT);
       String value = environment.get(variable);
-      if (value != null && !value.isEmpty()) {
+      if (value != null && !value.isEmpty() && !name.equals(VERSION)) {
         flags.values.put(name, value);
       }
     }
-    Map<Boolean, List<String>> bySwitch =
-        DEFAULTS.keySet().stream()
-            .collect(
-                Collectors.partitioningBy(
-                    name -> SWITCHED_OFF.equals(DEFAULTS.get(name)),
-                    Collectors.mapping(name -> "--" + name, Collectors.toList())));
+    List<String> valued = new ArrayList<>(IGNORED);
+    List<String> switches = new ArrayList<>(IGNORED_SWITCHES);
+    DEFAULTS.forEach((name, value) -> (value.equals(SWITCHED_OFF) ? switches : valued).add(name));
+    List<String> names = Stream.concat(valued.stream(), switches.stream()).toList();
     Arguments parsed =
         Arguments.parse(
-            arguments.stream().map(Flags::withTwoDashes).toList(),
-            bySwitch.getOrDefault(false, List.of()),
-            bySwitch.getOrDefault(true, List.of()));
+            arguments.stream().map(word -> withTwoDashes(word, names)).toList(),
+            valued.stream().map("--"::concat).toList(),
+            switches.stream().map("--"::concat).toList());
     flags.operands = parsed.expect(operands);
-    for (String name : DEFAULTS.keySet()) {
+    for (String name : names) {
       parsed.value("--" + name).ifPresent(value -> flags.values.put(name, value));
     }
     return flags;
   }
 
-  private static String withTwoDashes(String word) {
-    return word.startsWith("-") && DEFAULTS.containsKey(word.substring(1).split("=", 2)[0])
+  private static String withTwoDashes(String word, List<String> names) {
+    return word.startsWith("-") && names.contains(word.substring(1).split("=", 2)[0])
         ? "-" + word
         : word;
   }
@@ -114,7 +162,24 @@ final class Flags {
   }
 
   String get(String name) {
-    return values.getOrDefault(name, "");
+    return values.getOrDefault(name, DEFAULTS.getOrDefault(name, ""));
+  }
+
+  boolean isGiven(String name) {
+    return values.containsKey(name);
+  }
+
+  /** Returns the given flags that have no effect. */
+  List<String> ignored() {
+    return values.keySet().stream().filter(name -> !DEFAULTS.containsKey(name)).sorted().toList();
+  }
+
+  /** Returns a copy in which some flags have other values. */
+  Flags with(Map<String, String> replacements) {
+    Flags copy = new Flags();
+    copy.values.putAll(values);
+    copy.values.putAll(replacements);
+    return copy;
   }
 
   boolean isSet(String name) {
@@ -139,6 +204,30 @@ final class Flags {
       // Said below.
     }
     throw wrong(name, "a number from %d on".formatted(least));
+  }
+
+  int number(String name, int least, int most) {
+    if (number(name, least) > most) {
+      throw wrong(name, "a number from %d to %d".formatted(least, most));
+    }
+    return (int) number(name, least);
+  }
+
+  /** Reads a duration of up to a century in Go's notation, such as 1h30m or 250ms. */
+  Duration duration(String name, String expected) {
+    String text = get(name);
+    try {
+      Duration value =
+          text.matches("\\d{1,12}ms")
+              ? Duration.ofMillis(Long.parseLong(text.replace("ms", "")))
+              : Duration.parse("PT" + text.toUpperCase(Locale.ROOT));
+      if (!value.isNegative() && value.toDays() <= 36_500) {
+        return value;
+      }
+    } catch (DateTimeParseException malformed) {
+      // Reported below.
+    }
+    throw wrong(name, expected);
   }
 
   IllegalArgumentException wrong(String name, String expected) {

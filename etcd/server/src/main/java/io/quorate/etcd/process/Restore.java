@@ -1,13 +1,12 @@
 package io.quorate.etcd.process;
 
 import io.quorate.core.wal.FileSystemDisk;
-import io.quorate.etcd.machine.EtcdMachine;
 import io.quorate.etcd.server.EtcdMember;
+import io.quorate.etcd.server.Restoration;
 import io.quorate.etcd.server.SnapshotFormat;
 import io.quorate.etcd.server.Trash;
-import io.quorate.raft.StateMachine;
-import io.quorate.raft.core.HardState;
 import io.quorate.raft.log.SnapshotMark;
+import io.quorate.raft.membership.Membership;
 import io.quorate.raft.storage.RaftStore;
 import io.quorate.raft.storage.RaftStoreConfig;
 import io.quorate.raft.storage.StoredReplica;
@@ -28,9 +27,6 @@ import java.util.concurrent.Semaphore;
  * the same one.
  */
 final class Restore {
-  /** The first entry of the new log is the one after the snapshot. */
-  private static final long FIRST = 1;
-
   private Restore() {}
 
   /** Returns what was done, to be printed. */
@@ -43,28 +39,30 @@ final class Restore {
               .formatted(file));
     }
     Cluster cluster = Cluster.of(flags);
-    Path directory = EtcdProcess.directory(flags);
+    Path directory = DataDirectory.path(flags);
     if (Files.exists(directory)) {
       throw flags.wrong(Flags.DATA_DIR, "a directory that does not exist yet");
     }
     check(file);
-    EtcdMachine machine = new EtcdMachine(() -> 0, 0);
+    Restoration restoration;
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
-      machine.restore(SnapshotFormat.state(in));
+      restoration = new Restoration(SnapshotFormat.state(in), cluster.voters());
     }
     // Nobody can start a member from a directory that is half written.
     Path whole = directory.toAbsolutePath();
     Path part = whole.resolveSibling(whole.getFileName() + ".unfinished");
     Trash.delete(part);
     try {
-      write(part, new SnapshotMark(FIRST, FIRST, cluster.voters()), machine.snapshot());
+      write(part, restoration, cluster.voters());
+      MemberFile.of(flags.with(Map.of(Flags.CLUSTER_STATE, "new")), restoration.lineage())
+          .write(part);
       Files.move(part, whole, StandardCopyOption.ATOMIC_MOVE);
       new FileSystemDisk(whole.resolveSibling("")).syncDirectory();
     } finally {
       Trash.delete(part);
     }
     return "%s: restored revision %d, %d keys"
-        .formatted(directory, machine.keys().latest().revision(), machine.keys().latest().size());
+        .formatted(directory, restoration.keys().revision(), restoration.keys().size());
   }
 
   private static void check(Path file) throws IOException {
@@ -89,23 +87,19 @@ final class Restore {
     }
   }
 
-  private static void write(Path directory, SnapshotMark mark, StateMachine.View state)
+  private static void write(Path directory, Restoration restoration, Membership voters)
       throws IOException {
-    try (state;
-        RaftStore store = RaftStore.open(directory.resolve("log"), RaftStoreConfig.defaults())) {
+    try (RaftStore store = RaftStore.open(directory.resolve("log"), RaftStoreConfig.defaults())) {
       StoredReplica replica =
           StoredReplica.open(
               store,
               EtcdMember.GROUP,
-              SnapshotMark.beginning(mark.membership()),
+              SnapshotMark.beginning(voters),
               directory.resolve("snapshots-" + EtcdMember.GROUP));
       Semaphore changes = new Semaphore(0);
       replica.listen(changes::release);
-      replica.save(mark, state);
-      replica.hardState(1, new HardState(mark.term(), 0));
-      replica.installSnapshot(2, mark);
-      replica.flush();
-      while (replica.persistedUpTo() < 2 && !replica.hasFailed()) {
+      long last = restoration.writeTo(replica, replica);
+      while (replica.persistedUpTo() < last && !replica.hasFailed()) {
         changes.acquireUninterruptibly();
       }
       if (replica.hasFailed()) {

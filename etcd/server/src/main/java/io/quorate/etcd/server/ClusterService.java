@@ -105,7 +105,6 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         });
   }
 
-  /** Reads nothing afterwards: this member may be the one. */
   @Override
   public void memberRemove(
       MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> caller) {
@@ -113,6 +112,10 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         caller,
         (allowed, all) -> {
           allowed.remove(request.getID(), all);
+          if (request.getID() != members.here().getID()) {
+            // Catches up with the change, which is done even if this read fails.
+            boolean unused = group.read(() -> true).exceptionally(failed -> false).join();
+          }
           return MemberRemoveResponse.newBuilder()
               .setHeader(calls.header(0))
               .addAllMembers(all.stream().filter(each -> each.getID() != request.getID()).toList())

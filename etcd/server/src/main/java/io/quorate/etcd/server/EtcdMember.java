@@ -5,7 +5,9 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.grpc.ServerBuilder;
 import io.quorate.core.internal.Internal;
 import io.quorate.core.time.Ticker;
+import io.quorate.etcd.internal.ServerOptions;
 import io.quorate.etcd.machine.EtcdMachine;
+import io.quorate.etcd.machine.LocalResults;
 import io.quorate.etcd.machine.RequestChecks;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftServer;
@@ -13,6 +15,7 @@ import io.quorate.raft.core.CoreConfig;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.replica.ReplicaConfig;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -33,9 +36,6 @@ public final class EtcdMember implements AutoCloseable {
 
   /** What a command in the log has besides the request. */
   private static final int COMMAND_OVERHEAD_BYTES = 64;
-
-  /** Like etcd, a call waits 5 s and two election timeouts. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   private final RaftServer raft;
   private final RaftNode node;
@@ -74,19 +74,34 @@ public final class EtcdMember implements AutoCloseable {
       Membership voters,
       ServerBuilder<?> socket)
       throws IOException {
+    return start(identity, raft, core, voters, socket, ServerOptions.defaults());
+  }
+
+  /** The same with other limits. */
+  public static EtcdMember start(
+      EtcdServer.Identity identity,
+      RaftServer raft,
+      CoreConfig core,
+      Membership voters,
+      ServerBuilder<?> socket,
+      ServerOptions options)
+      throws IOException {
     Ticker ticker = Ticker.system();
     Duration election = core.electionTimeout();
     try {
       EtcdMachine machine = new EtcdMachine(ticker::nanos, election.toNanos());
+      // A leader also accepts what members with the default limit forward.
+      int requestBytesMax = Math.max(options.requestBytesMax(), RequestChecks.REQUEST_BYTES_MAX);
       ReplicaConfig replica =
-          ReplicaConfig.of(core, GROUP)
-              .commandBytesMax(RequestChecks.REQUEST_BYTES_MAX + COMMAND_OVERHEAD_BYTES);
-      RaftNode node = raft.join(replica, voters, machine);
-      RaftGroup group = new RaftGroup(node, ticker, PATIENCE.plus(election.multipliedBy(2)));
+          ReplicaConfig.of(core, GROUP).commandBytesMax(requestBytesMax + COMMAND_OVERHEAD_BYTES);
+      LocalResults results = new LocalResults(machine, new SecureRandom().nextLong());
+      RaftNode node = raft.join(replica, voters, results);
+      RaftGroup group = RaftGroup.applyingLocally(node, ticker, callTimeout(election), results);
       machine.join(group);
       node.onRoleChange(machine::roleChanged);
       EtcdServer server =
-          EtcdServer.of(socket, identity, machine, group, Thread::startVirtualThread);
+          EtcdServer.of(socket, identity, machine, group, Thread::startVirtualThread, options);
+      node.onRoleChange(server::roleChanged);
       server.start();
       EtcdMember member = new EtcdMember(raft, node, machine, group, server);
       member.begin(ticker);
@@ -95,6 +110,11 @@ public final class EtcdMember implements AutoCloseable {
       raft.close();
       throw e;
     }
+  }
+
+  /** As in etcd, a call waits for 5 s plus two election timeouts. */
+  static Duration callTimeout(Duration election) {
+    return election.multipliedBy(2).plusSeconds(5);
   }
 
   private void begin(Ticker ticker) {
@@ -158,9 +178,9 @@ public final class EtcdMember implements AutoCloseable {
 
   @Override
   public void close() {
-    resume();
     timer.shutdownNow();
     server.close();
+    resume();
     raft.close();
   }
 }

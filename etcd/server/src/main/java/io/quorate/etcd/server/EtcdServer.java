@@ -2,15 +2,17 @@ package io.quorate.etcd.server;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.quorate.core.internal.Internal;
 import io.quorate.etcd.api.Member;
+import io.quorate.etcd.internal.HttpReply;
+import io.quorate.etcd.internal.ServerOptions;
 import io.quorate.etcd.machine.Command;
 import io.quorate.etcd.machine.EtcdMachine;
-import io.quorate.etcd.machine.RequestChecks;
+import io.quorate.raft.core.RoleChange;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -30,7 +32,7 @@ public final class EtcdServer implements AutoCloseable {
   /** What etcd adds to the largest command, for the parts of a request around it. */
   private static final int OVERHEAD_BYTES = 512 << 10;
 
-  private static final int CLOSE_SECONDS = 5;
+  static final int CLOSE_SECONDS = 5;
 
   /** After how many election timeouts without a leader streams end that want one. */
   private static final int ROUNDS_WITHOUT_LEADER = 3;
@@ -61,7 +63,14 @@ public final class EtcdServer implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
   private final Gate gate = new Gate(Runnable::run);
+  private final RecoveryHold recovery;
   private final Server server;
+  private final StatusPages pages;
+  private final JsonGateway gateway;
+
+  /** Null for a server without sockets. */
+  private final @Nullable ClientPort port;
+
   private final long patienceNanos;
 
   /** Since when there is no leader, and whether there is none. */
@@ -75,28 +84,57 @@ public final class EtcdServer implements AutoCloseable {
       Identity identity,
       EtcdMachine machine,
       ServerGroup group,
-      Executor readers) {
+      Executor readers,
+      ServerOptions options) {
     this.group = group;
     patienceNanos = identity.electionTimeout.multipliedBy(ROUNDS_WITHOUT_LEADER).toNanos();
     members = new MemberTable(machine, identity.members, identity.id, identity.cluster);
     Calls calls = new Calls(members::cluster, identity.id, () -> group.role().term());
-    SpaceGuard quota = new SpaceGuard(machine, group, identity.id, identity.quotaBytes);
-    LockQueue turns = new LockQueue(machine, group);
+    SpaceGuard quota =
+        new SpaceGuard(machine, group, identity.id, identity.quotaBytes, options.fitsHeap());
+    LockQueue turns = new LockQueue(machine, group, quota);
     cluster = new ClusterService(members, group, calls, threads);
     watches = new WatchService(machine, group, calls);
-    server =
-        builder
-            .executor(gate)
-            .maxInboundMessageSize(RequestChecks.REQUEST_BYTES_MAX + OVERHEAD_BYTES)
-            .intercept(new LeaderRequirement(group))
-            .addService(new KvService(machine, group, calls, quota, readers))
-            .addService(new LeaseService(machine, group, calls, quota, identity.ttlSecondsMin()))
-            .addService(watches)
-            .addService(new LockService(turns, calls))
-            .addService(new ElectionService(machine, group, turns, calls))
-            .addService(cluster)
-            .addService(new MaintenanceService(machine, group, calls, members::contains, threads))
-            .build();
+    List<BindableService> services =
+        List.of(
+            new KvService(machine, group, calls, quota, readers, options),
+            new LeaseService(machine, group, calls, quota, identity.ttlSecondsMin()),
+            watches,
+            new LockService(turns, calls),
+            new ElectionService(machine, group, turns, calls),
+            cluster,
+            new MaintenanceService(machine, group, calls, members::contains, threads),
+            new AuthService());
+    recovery = new RecoveryHold(group, EtcdMember.callTimeout(identity.electionTimeout));
+    int messageBytesMax = options.requestBytesMax() + OVERHEAD_BYTES;
+    server = build(builder.maxInboundMessageSize(messageBytesMax), services);
+    pages = new StatusPages(machine, group, recovery, identity.quotaBytes);
+    gateway = new JsonGateway(inProcess -> build(inProcess, services));
+    port = builder instanceof ClientPort sockets ? sockets : null;
+    if (port != null) {
+      Executor requests = task -> gate.execute(() -> Thread.startVirtualThread(task));
+      // Base64 and field names make JSON larger than the message.
+      port.serveHttp(() -> HttpConnection.handlers(pages, gateway, requests, 2 * messageBytesMax));
+    }
+    group.execute(
+        () -> {
+          machine.watches().progressInterval(options.progressInterval());
+          machine.whenRecovered(
+              () -> {
+                members.refresh();
+                recovery.open();
+              });
+        });
+  }
+
+  private Server build(ServerBuilder<?> builder, List<BindableService> services) {
+    services.forEach(builder::addService);
+    // The interceptor that is added last runs first.
+    return builder
+        .executor(gate)
+        .intercept(new LeaderRequirement(group))
+        .intercept(recovery)
+        .build();
   }
 
   /**
@@ -111,21 +149,27 @@ public final class EtcdServer implements AutoCloseable {
       EtcdMachine machine,
       ServerGroup group,
       Executor readers) {
-    return new EtcdServer(builder, identity, machine, group, readers);
+    return of(builder, identity, machine, group, readers, ServerOptions.defaults());
+  }
+
+  /** The same with other limits. */
+  public static EtcdServer of(
+      ServerBuilder<?> builder,
+      Identity identity,
+      EtcdMachine machine,
+      ServerGroup group,
+      Executor readers,
+      ServerOptions options) {
+    return new EtcdServer(builder, identity, machine, group, readers, options);
   }
 
   /**
-   * Sockets for clients.
+   * Returns the sockets for clients, which serve gRPC and HTTP/1.1.
    *
    * @param tls null for none
    */
   public static ServerBuilder<?> sockets(List<InetSocketAddress> all, @Nullable SslContext tls) {
-    NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(all.getFirst())
-            .permitKeepAliveTime(5, SECONDS)
-            .permitKeepAliveWithoutCalls(true);
-    all.subList(1, all.size()).forEach(builder::addListenAddress);
-    return tls == null ? builder : builder.sslContext(tls);
+    return new ClientPort(all, tls);
   }
 
   /** Begins to answer. */
@@ -153,12 +197,27 @@ public final class EtcdServer implements AutoCloseable {
     cluster.allow(changes);
     if (!isFounder) {
       members.learnCluster();
+      group.execute(members::refresh);
     }
   }
 
   /** The port that it listens on. */
   public int port() {
     return server.getPort();
+  }
+
+  /**
+   * Renders {@code /health}, {@code /version} or {@code /metrics}; blocks for a few seconds at
+   * most.
+   *
+   * @param target the path and the query of an HTTP request
+   */
+  public HttpReply page(String method, String target) {
+    return pages.get(method, target);
+  }
+
+  void roleChanged(RoleChange role) {
+    pages.roleChanged(role);
   }
 
   /** Time has passed; on the state machine's thread. */
@@ -172,7 +231,7 @@ public final class EtcdServer implements AutoCloseable {
     if (isLost && nanos - lostNanos >= patienceNanos) {
       watches.leaderIsLost();
     }
-    if (hasLeader && !isPublishing && !members.isPublished()) {
+    if (hasLeader && recovery.isOpen() && !isPublishing && !members.isPublished()) {
       isPublishing = true;
       var unused =
           group
@@ -193,7 +252,11 @@ public final class EtcdServer implements AutoCloseable {
 
   @Override
   public void close() {
+    if (port != null) {
+      port.disconnect();
+    }
     gate.open();
+    gateway.close();
     server.shutdownNow();
     try {
       server.awaitTermination(CLOSE_SECONDS, SECONDS);

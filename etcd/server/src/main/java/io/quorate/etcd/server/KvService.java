@@ -14,6 +14,7 @@ import io.quorate.etcd.api.RangeResponse;
 import io.quorate.etcd.api.RequestOp;
 import io.quorate.etcd.api.TxnRequest;
 import io.quorate.etcd.api.TxnResponse;
+import io.quorate.etcd.internal.ServerOptions;
 import io.quorate.etcd.machine.Command;
 import io.quorate.etcd.machine.EtcdMachine;
 import io.quorate.etcd.machine.EtcdState;
@@ -35,13 +36,21 @@ final class KvService extends KVGrpc.KVImplBase {
   private final Calls calls;
   private final SpaceGuard quota;
   private final Executor readers;
+  private final ServerOptions options;
 
   /**
    * The service.
    *
    * @param readers runs what may take long
    */
-  KvService(EtcdMachine machine, Group group, Calls calls, SpaceGuard quota, Executor readers) {
+  KvService(
+      EtcdMachine machine,
+      Group group,
+      Calls calls,
+      SpaceGuard quota,
+      Executor readers,
+      ServerOptions options) {
+    this.options = options;
     this.machine = machine;
     this.group = group;
     this.calls = calls;
@@ -49,9 +58,9 @@ final class KvService extends KVGrpc.KVImplBase {
     this.readers = readers;
   }
 
-  private <T> CompletableFuture<T> propose(byte[] command, Parser<T> parser) {
-    return group
-        .propose(RequestChecks.requireSize(command))
+  private <T> CompletableFuture<T> propose(long growthBytes, byte[] command, Parser<T> parser) {
+    return quota
+        .propose(growthBytes, RequestChecks.requireSize(command, options.requestBytesMax()))
         .thenApply(result -> Result.read(result, parser));
   }
 
@@ -98,9 +107,7 @@ final class KvService extends KVGrpc.KVImplBase {
         caller,
         () -> {
           RequestChecks.check(request);
-          return quota
-              .require(Quota.bytesOf(request))
-              .thenCompose(room -> propose(Command.of(request), PutResponse.parser()))
+          return propose(Quota.bytesOf(request), Command.of(request), PutResponse.parser())
               .thenApply(
                   done -> done.toBuilder().setHeader(calls.header(done.getHeader())).build());
         });
@@ -112,7 +119,7 @@ final class KvService extends KVGrpc.KVImplBase {
         caller,
         () -> {
           RequestChecks.check(request);
-          return propose(Command.of(request), DeleteRangeResponse.parser())
+          return propose(0, Command.of(request), DeleteRangeResponse.parser())
               .thenApply(
                   done -> done.toBuilder().setHeader(calls.header(done.getHeader())).build());
         });
@@ -123,13 +130,11 @@ final class KvService extends KVGrpc.KVImplBase {
     calls.answer(
         caller,
         () -> {
-          RequestChecks.check(request);
+          RequestChecks.checkWithin(request, options.txnOperationsMax());
           CompletableFuture<TxnResponse> done =
               ranges(request).allMatch(each -> each.hasRequestRange())
                   ? read(isLocal(request), readers, store -> EtcdState.read(store, request))
-                  : quota
-                      .require(Quota.bytesOf(request))
-                      .thenCompose(room -> propose(Command.of(request), TxnResponse.parser()));
+                  : propose(Quota.bytesOf(request), Command.of(request), TxnResponse.parser());
           return done.thenApply(
               response ->
                   response.toBuilder().setHeader(calls.header(response.getHeader())).build());
@@ -151,7 +156,7 @@ final class KvService extends KVGrpc.KVImplBase {
     calls.answer(
         caller,
         () ->
-            propose(Command.of(request), CompactionResponse.parser())
+            propose(0, Command.of(request), CompactionResponse.parser())
                 .thenApply(
                     done -> done.toBuilder().setHeader(calls.header(done.getHeader())).build()));
   }

@@ -58,8 +58,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
                   .setTTL(Math.max(ttlSecondsMin, request.getTTL()))
                   .build();
           return quota
-              .require(Quota.LEASE_BYTES)
-              .thenCompose(room -> group.propose(Command.of(wanted)))
+              .propose(Quota.LEASE_BYTES, Command.of(wanted))
               .thenApply(result -> Result.read(result, LeaseGrantResponse.parser()))
               .thenApply(
                   done -> done.toBuilder().setHeader(calls.header(done.getHeader())).build());

@@ -19,6 +19,7 @@ import io.quorate.etcd.api.WatchCreateRequest.FilterType;
 import io.quorate.etcd.machine.Command;
 import io.quorate.etcd.machine.EtcdMachine;
 import io.quorate.etcd.machine.Group;
+import io.quorate.etcd.machine.Quota;
 import io.quorate.etcd.machine.RequestChecks;
 import io.quorate.etcd.machine.Result;
 import io.quorate.etcd.machine.WatchStream;
@@ -49,9 +50,11 @@ final class LockQueue {
 
   private final EtcdMachine machine;
   private final Group group;
+  private final SpaceGuard quota;
   private final SecureRandom ids = new SecureRandom();
 
-  LockQueue(EtcdMachine machine, Group group) {
+  LockQueue(EtcdMachine machine, Group group, SpaceGuard quota) {
+    this.quota = quota;
     this.machine = machine;
     this.group = group;
   }
@@ -119,8 +122,8 @@ final class LockQueue {
 
   CompletableFuture<TxnResponse> commit(TxnRequest request) {
     RequestChecks.check(request);
-    return group
-        .propose(Command.of(request))
+    return quota
+        .propose(Quota.bytesOf(request), Command.of(request))
         .thenApply(result -> Result.read(result, TxnResponse.parser()));
   }
 

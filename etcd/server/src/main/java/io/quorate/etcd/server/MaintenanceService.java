@@ -2,6 +2,7 @@ package io.quorate.etcd.server;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.etcd.api.AlarmMember;
 import io.quorate.etcd.api.AlarmRequest;
 import io.quorate.etcd.api.AlarmRequest.AlarmAction;
 import io.quorate.etcd.api.AlarmResponse;
@@ -19,6 +20,7 @@ import io.quorate.etcd.api.SnapshotRequest;
 import io.quorate.etcd.api.SnapshotResponse;
 import io.quorate.etcd.api.StatusRequest;
 import io.quorate.etcd.api.StatusResponse;
+import io.quorate.etcd.internal.EtcdVersion;
 import io.quorate.etcd.machine.Command;
 import io.quorate.etcd.machine.EtcdError;
 import io.quorate.etcd.machine.EtcdMachine;
@@ -36,8 +38,8 @@ import java.util.function.LongPredicate;
 
 /** What operators ask of one member. */
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
-  /** The release whose API is served: clients read what they may use from it. */
-  static final String VERSION = "3.4.23";
+  /** Reported for an empty store: etcd's file is never empty, and clients check for that. */
+  private static final long EMPTY_BYTES = 4096;
 
   private final EtcdMachine machine;
   private final ServerGroup group;
@@ -66,24 +68,32 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> caller) {
-    calls.answer(caller, () -> group.position().thenApply(this::status));
+    calls.answer(
+        caller,
+        () -> group.position().thenCombineAsync(group.isLearner(), this::status, group::execute));
   }
 
-  private StatusResponse status(ServerGroup.Position position) {
+  private StatusResponse status(ServerGroup.Position position, boolean isLearner) {
     RoleChange role = group.role();
     Store store = machine.keys().latest();
     StatusResponse.Builder response =
         StatusResponse.newBuilder()
             .setHeader(calls.header(store.revision()))
-            .setVersion(VERSION)
-            .setDbSize(store.bytes())
-            .setDbSizeInUse(store.bytes())
+            .setVersion(EtcdVersion.SERVER)
+            .setDbSize(EMPTY_BYTES + store.bytes())
+            .setDbSizeInUse(EMPTY_BYTES + store.bytes())
+            .setIsLearner(isLearner)
             .setLeader(role.leader())
             .setRaftIndex(position.committed())
             .setRaftTerm(role.term())
             .setRaftAppliedIndex(position.applied());
     if (role.leader() == 0) {
       response.addErrors(EtcdError.NO_LEADER.refused().getMessage());
+    }
+    for (AlarmMember alarm : machine.alarms().all(AlarmType.NONE)) {
+      response.addErrors(
+          "memberID:%s alarm:%s "
+              .formatted(Long.toUnsignedString(alarm.getMemberID()), alarm.getAlarm()));
     }
     return response.build();
   }

@@ -64,9 +64,14 @@ final class MemberTable {
             id ->
                 known.getOrDefault(id, Member.getDefaultInstance()).toBuilder()
                     .setID(id)
-                    .setIsLearner(now.learners().contains(id) && !now.promoting().contains(id))
+                    .setIsLearner(isLearner(now, id))
                     .build())
         .toList();
+  }
+
+  /** Raft's learners include new voters that are catching up; those of etcd do not. */
+  static boolean isLearner(Membership now, long id) {
+    return now.learners().contains(id) && !now.promoting().contains(id);
   }
 
   /** Reads what has been published; on the state machine's thread. */

@@ -5,6 +5,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.quorate.core.internal.Internal;
 import io.quorate.core.time.Ticker;
 import io.quorate.etcd.machine.EtcdError;
+import io.quorate.etcd.machine.Group;
+import io.quorate.etcd.machine.LocalResults;
 import io.quorate.raft.RaftException;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.core.Refusal;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -29,6 +32,7 @@ public final class RaftGroup implements ServerGroup {
   private final RaftNode node;
   private final Ticker ticker;
   private final Duration patience;
+  private final Function<byte[], CompletableFuture<byte[]>> proposer;
 
   /**
    * The group.
@@ -36,14 +40,48 @@ public final class RaftGroup implements ServerGroup {
    * @param patience how long a call may take
    */
   public RaftGroup(RaftNode node, Ticker ticker, Duration patience) {
+    this(node, ticker, patience, node::propose);
+  }
+
+  private RaftGroup(
+      RaftNode node,
+      Ticker ticker,
+      Duration patience,
+      Function<byte[], CompletableFuture<byte[]>> proposer) {
+    this.proposer = proposer;
     this.node = node;
     this.ticker = ticker;
     this.patience = patience;
   }
 
+  /** Returns a group whose proposals complete when this node has applied them. */
+  static RaftGroup applyingLocally(
+      RaftNode node, Ticker ticker, Duration patience, LocalResults results) {
+    Group direct = new Direct(node);
+    return new RaftGroup(node, ticker, patience, command -> results.propose(direct, command));
+  }
+
+  /** The node without retries and timeouts. */
+  private record Direct(RaftNode node) implements Group {
+    @Override
+    public CompletableFuture<byte[]> propose(byte[] command) {
+      return node.propose(command);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> read(Supplier<T> lookup) {
+      return node.read(lookup);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      node.execute(task);
+    }
+  }
+
   @Override
   public CompletableFuture<byte[]> propose(byte[] command) {
-    return limited(() -> node.propose(command));
+    return limited(() -> proposer.apply(command));
   }
 
   @Override
@@ -65,6 +103,11 @@ public final class RaftGroup implements ServerGroup {
   public CompletableFuture<Position> position() {
     return node.status()
         .thenApply(status -> new Position(status.commitIndex(), status.appliedIndex()));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> isLearner() {
+    return node.status().thenApply(now -> MemberTable.isLearner(now.membership(), node.self()));
   }
 
   @Override

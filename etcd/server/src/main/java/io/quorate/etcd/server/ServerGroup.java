@@ -26,6 +26,11 @@ public interface ServerGroup extends Group {
   /** How far this node has got. */
   CompletableFuture<Position> position();
 
+  /** Returns whether this node is a learner that has to be promoted before it votes. */
+  default CompletableFuture<Boolean> isLearner() {
+    return CompletableFuture.completedFuture(false);
+  }
+
   /** Makes another member the leader; only the leader can. */
   CompletableFuture<Void> moveLeader(long to);
 }

@@ -8,31 +8,48 @@ import io.quorate.etcd.machine.EtcdError;
 import io.quorate.etcd.machine.EtcdMachine;
 import io.quorate.etcd.machine.Group;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 
 /**
  * Keeps the state below its quota. The member that first has no room for a request raises the alarm
  * {@code NOSPACE}. From then on all members refuse to write, until an operator ends the alarm.
  */
 final class SpaceGuard {
-  private static final CompletableFuture<Void> ROOM = CompletableFuture.completedFuture(null);
-
   private final EtcdMachine machine;
   private final Group group;
   private final long member;
   private final long quotaBytes;
+  private final LongPredicate fitsHeap;
 
-  SpaceGuard(EtcdMachine machine, Group group, long member, long quotaBytes) {
+  /** The size of the writes that were admitted and are not applied yet. */
+  private final AtomicLong inFlightBytes = new AtomicLong();
+
+  SpaceGuard(
+      EtcdMachine machine, Group group, long member, long quotaBytes, LongPredicate fitsHeap) {
     this.machine = machine;
     this.group = group;
     this.member = member;
     this.quotaBytes = quotaBytes;
+    this.fitsHeap = fitsHeap;
   }
 
-  /** Fails with {@link EtcdError#NO_SPACE} if a request would need more than the quota. */
-  CompletableFuture<Void> require(long bytes) {
-    if (bytes == 0 || machine.keys().latest().bytes() + bytes <= quotaBytes) {
-      return ROOM;
+  /**
+   * Proposes a command, or fails with {@link EtcdError#NO_SPACE} if it would exceed the quota.
+   *
+   * @param bytes by how much it may grow the state
+   */
+  CompletableFuture<byte[]> propose(long bytes, byte[] command) {
+    long growth = inFlightBytes.addAndGet(bytes);
+    boolean fits =
+        bytes == 0
+            || (machine.keys().latest().bytes() + growth <= quotaBytes && fitsHeap.test(growth));
+    if (fits) {
+      return group
+          .propose(command)
+          .whenComplete((result, failed) -> inFlightBytes.addAndGet(-bytes));
     }
+    inFlightBytes.addAndGet(-bytes);
     AlarmRequest alarm =
         AlarmRequest.newBuilder()
             .setAction(AlarmAction.ACTIVATE)

@@ -49,6 +49,9 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     /** Whether the next request waits until the client has read: each has an answer. */
     private boolean isHeldUp;
 
+    /** Whether the client has sent its last request. Its watchers continue. */
+    private boolean isHalfClosed;
+
     Client(ServerCallStreamObserver<WatchResponse> caller) {
       this.caller = caller;
     }
@@ -121,6 +124,9 @@ final class WatchService extends WatchGrpc.WatchImplBase {
       if (!caller.isCancelled()) {
         caller.onNext(response.toBuilder().setHeader(calls.header(response.getHeader())).build());
       }
+      if (isHalfClosed && response.getCanceled()) {
+        run(this::completeIfIdle);
+      }
     }
 
     @Override
@@ -141,9 +147,16 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     public void onCompleted() {
       run(
           open -> {
-            close(open);
-            caller.onCompleted();
+            isHalfClosed = true;
+            completeIfIdle(open);
           });
+    }
+
+    private void completeIfIdle(WatchStream open) {
+      if (!open.hasWatchers()) {
+        close(open);
+        caller.onCompleted();
+      }
     }
   }
 }

@@ -16,6 +16,7 @@ import io.quorate.etcd.api.LeaseRevokeResponse;
 import io.quorate.etcd.api.LeaseTimeToLiveRequest;
 import io.quorate.etcd.api.PutRequest;
 import io.quorate.etcd.api.WatchCreateRequest;
+import io.quorate.etcd.api.WatchProgressRequest;
 import io.quorate.etcd.api.WatchRequest;
 import io.quorate.etcd.api.WatchResponse;
 import io.quorate.raft.core.Role;
@@ -48,6 +49,9 @@ class EtcdMachineTest {
   /** While set, what is proposed is applied later. */
   private boolean holds;
 
+  /** While set, linearizable reads fail. */
+  private boolean failsReads;
+
   private final List<byte[]> held = new ArrayList<>();
 
   /** What has to run between two commands. */
@@ -67,7 +71,9 @@ class EtcdMachineTest {
 
     @Override
     public <T> CompletableFuture<T> read(Supplier<T> lookup) {
-      return CompletableFuture.completedFuture(lookup.get());
+      return failsReads
+          ? CompletableFuture.failedFuture(EtcdError.TIMEOUT.refused())
+          : CompletableFuture.completedFuture(lookup.get());
     }
 
     @Override
@@ -272,6 +278,64 @@ class EtcdMachineTest {
     stream.close();
     put("a10", 0);
     assertThat(client.keys()).hasSize(6);
+  }
+
+  @Test
+  void a_leader_whose_first_read_fails_still_ends_leases() {
+    failsReads = true;
+    lead(2);
+    assertThat(machine.isReady()).isFalse();
+    failsReads = false;
+    tasks.remove().run();
+    pass(Duration.ZERO);
+    pass(Duration.ofSeconds(TTL_SECONDS).plus(ELECTION));
+    assertThat(machine.leases().get(LEASE)).isNull();
+  }
+
+  @Test
+  void a_follower_has_recovered_once_it_could_read_from_a_leader() {
+    EtcdMachine follower = new EtcdMachine(() -> nanos, ELECTION.toNanos());
+    follower.join(new Agreeing());
+    CompletableFuture<Void> recovered = new CompletableFuture<>();
+    follower.whenRecovered(() -> recovered.complete(null));
+    follower.tick();
+    failsReads = true;
+    follower.roleChanged(new RoleChange(Role.FOLLOWER, 1, 2));
+    assertThat(recovered).isNotDone();
+    failsReads = false;
+    tasks.remove().run();
+    follower.tick();
+    assertThat(recovered).isDone();
+  }
+
+  @Test
+  void no_progress_is_sent_while_a_watcher_starts_beyond_the_next_revision() {
+    Client client = new Client();
+    WatchStream stream = machine.watches().open(client);
+    long start = machine.keys().latest().revision() + 2;
+    WatchRequest.Builder create = WatchRequest.newBuilder();
+    create
+        .getCreateRequestBuilder()
+        .setKey(bytes("a"))
+        .setStartRevision(start)
+        .setProgressNotify(true);
+    stream.request(create.build());
+    WatchRequest progress =
+        WatchRequest.newBuilder()
+            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+            .build();
+    client.got.clear();
+    stream.request(progress);
+    nanos += Watches.PROGRESS_INTERVAL.toNanos();
+    machine.watches().tick();
+    assertThat(client.got).isEmpty();
+
+    put("b", 0);
+    stream.request(progress);
+    machine.watches().tick();
+    assertThat(client.got)
+        .extracting(response -> response.getHeader().getRevision())
+        .containsExactly(start - 1, start - 1);
   }
 
   @Test

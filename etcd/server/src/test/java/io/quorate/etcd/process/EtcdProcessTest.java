@@ -9,15 +9,17 @@ import io.grpc.TlsChannelCredentials;
 import io.quorate.etcd.Client;
 import io.quorate.etcd.api.AlarmRequest;
 import io.quorate.etcd.api.AlarmType;
-import io.quorate.etcd.api.SnapshotRequest;
+import io.quorate.etcd.api.DeleteRangeRequest;
+import io.quorate.etcd.api.ResponseHeader;
+import io.quorate.etcd.api.StatusRequest;
+import io.quorate.etcd.api.TxnRequest;
+import io.quorate.etcd.api.WatchGrpc;
+import io.quorate.etcd.api.WatchRequest;
 import io.quorate.harness.Command;
 import io.quorate.harness.Installed;
 import io.quorate.harness.Ports;
-import io.quorate.raft.operator.RaftOperator;
-import io.quorate.raft.transport.grpc.PeerAddress;
 import io.quorate.testkit.tls.Certificates;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -40,110 +42,137 @@ class EtcdProcessTest {
   private static final int NODES = 3;
   @TempDir private Path directory;
 
-  /** For clients, for the other nodes, and for metrics of each node. */
-  private int[] ports;
-
-  private String scheme = "http";
-  private final List<EtcdProcess> running = new ArrayList<>();
-
-  @AfterEach
-  void stop() {
-    running.forEach(EtcdProcess::close);
-  }
+  private Members members;
 
   @BeforeEach
   void choosePorts() {
-    ports = IntStream.generate(Ports::reserve).limit(3 * (NODES + 1)).toArray();
+    members = new Members(directory);
   }
 
-  private String peer(int node) {
-    return scheme + "://127.0.0.1:" + ports[3 * node + 1];
+  @AfterEach
+  void stop() {
+    members.close();
   }
 
-  private List<String> cluster(int node, int nodes) {
-    List<String> all = new ArrayList<>();
-    for (int i = 0; i < nodes; i++) {
-      all.add("n" + i + "=" + peer(i));
-    }
-    return List.of(
-        "--name=n" + node,
-        "--data-dir=" + directory.resolve("n" + node),
-        "--initial-cluster=" + String.join(",", all),
-        "--initial-advertise-peer-urls=" + peer(node));
-  }
-
-  private EtcdProcess start(int node, int nodes, String... more) throws IOException {
-    List<String> flags = new ArrayList<>(cluster(node, nodes));
-    flags.addAll(List.of(more));
-    flags.add("--listen-client-urls=%s://127.0.0.1:%d".formatted(scheme, ports[3 * node]));
-    flags.add("--listen-peer-urls=" + peer(node));
-    flags.add("--listen-metrics-urls=http://127.0.0.1:" + ports[3 * node + 2]);
-    return EtcdProcess.start(Flags.read(flags, Map.of()));
+  private void start(int node, int nodes, String... more) throws IOException {
+    List<String> flags = new ArrayList<>(List.of(more));
+    flags.add("--listen-metrics-urls=http://127.0.0.1:" + members.metricsPort(node));
+    members.start(node, nodes, flags.toArray(String[]::new));
   }
 
   private HttpResponse<String> page(int node, String path) throws Exception {
-    URI url = URI.create("http://127.0.0.1:%d%s".formatted(ports[3 * node + 2], path));
+    URI url = URI.create("http://127.0.0.1:%d%s".formatted(members.metricsPort(node), path));
     return HttpClient.newHttpClient()
         .send(HttpRequest.newBuilder(url).build(), HttpResponse.BodyHandlers.ofString());
   }
 
-  @Test
-  void a_new_cluster_begins_with_the_snapshot_of_another() throws Exception {
-    Path file = directory.resolve("snapshot");
-    try (EtcdProcess process = start(0, 1);
-        Client client = new Client(ports[0])) {
-      assertThat(process).isNotNull();
-      client.put("key", "value");
-      long lease = client.lease(1_000);
-      try (OutputStream out = Files.newOutputStream(file)) {
-        var parts = client.maintenance().snapshot(SnapshotRequest.getDefaultInstance());
-        while (parts.hasNext()) {
-          parts.next().getBlob().writeTo(out);
-        }
-      }
-      assertThat(lease).isPositive();
-    }
-    List<EtcdProcess> processes = new ArrayList<>();
-    Path old = directory.resolve("n0");
-    Files.move(old, directory.resolve("old"));
-    for (int node = 0; node < NODES; node++) {
-      List<String> arguments = new ArrayList<>(cluster(node, NODES));
-      arguments.addFirst(file.toString());
-      assertThat(Restore.run(arguments)).endsWith(": restored revision 2, 1 keys");
-      assertThatThrownBy(() -> Restore.run(arguments))
-          .hasMessageContaining("(expected: a directory that does not exist yet)");
-      processes.add(start(node, NODES));
-    }
-    for (int node = 0; node < NODES; node++) {
-      try (Client client = new Client(ports[3 * node])) {
-        assertThat(client.get("key")).isEqualTo("value");
-        assertThat(client.put("key", "value")).isEqualTo(3 + node);
-      }
-    }
-    for (EtcdProcess each : processes) {
-      each.close();
-    }
+  private ResponseHeader ids() {
+    StatusRequest status = StatusRequest.getDefaultInstance();
+    return members
+        .eventually(0, client -> client.maintenance().status(status))
+        .getHeader()
+        .toBuilder()
+        .clearRaftTerm()
+        .build();
   }
 
   @Test
-  void a_damaged_snapshot_is_refused() throws Exception {
-    Path file = directory.resolve("file");
-    Files.write(file, new byte[544]);
-    List<String> arguments = List.of(file.toString(), "--data-dir=" + directory.resolve("new"));
-    assertThatThrownBy(() -> Restore.run(arguments)).hasMessageContaining("damaged");
-    assertThatThrownBy(() -> Restore.run(List.of("missing")))
-        .hasMessageStartingWith("restore: 'missing' (expected: a file");
-    assertThat(directory.resolve("new")).doesNotExist();
+  void the_initial_flags_count_at_the_first_start_only() throws Exception {
+    members.start(0, 1, "--initial-cluster-token=shop");
+    ResponseHeader first = ids();
+    members.stop(0);
+    members.startWith(0);
+    assertThat(ids()).isEqualTo(first);
+    members.stop(0);
+    members.start(0, 3, "--initial-cluster-token=other", "--initial-cluster-state=existing");
+    assertThat(ids()).isEqualTo(first);
+  }
+
+  @Test
+  void a_directory_of_an_earlier_release_needs_the_initial_flags_once() throws Exception {
+    members.start(0, 1);
+    ResponseHeader first = ids();
+    members.stop(0);
+    Files.delete(members.data(0).resolve(MemberFile.NAME));
+    assertThatThrownBy(() -> members.startWith(0))
+        .hasMessageEndingWith("start it once with the --initial-* flags of its first start");
+    members.start(0, 1);
+    members.stop(0);
+    members.startWith(0);
+    assertThat(ids()).isEqualTo(first);
+  }
+
+  @Test
+  void the_directory_of_another_member_and_a_damaged_member_file_are_refused() throws Exception {
+    members.start(0, 2);
+    members.stop(0);
+    assertThatThrownBy(() -> members.start(1, 2, "--data-dir=" + members.data(0)))
+        .hasMessageEndingWith("(expected: the directory of member 'n1', but it belongs to 'n0')");
+    Files.writeString(members.data(0).resolve(MemberFile.NAME), "{");
+    assertThatThrownBy(() -> members.start(0, 2))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(MemberFile.NAME);
+  }
+
+  @Test
+  void the_flags_of_test_tools_are_accepted_and_limits_take_effect() throws Exception {
+    members.start(
+        0,
+        1,
+        "--unsafe-no-fsync=true",
+        "-log-level",
+        "warn",
+        "--logger=zap",
+        "--pre-vote",
+        "--max-txn-ops=200",
+        "--max-request-bytes=3000000",
+        "--experimental-watch-progress-notify-interval=100ms");
+    members.put(0, "large", "x".repeat(2_900_000));
+    try (Client client = members.client(0)) {
+      assertThatThrownBy(() -> client.put("large", "x".repeat(3_000_000)))
+          .hasMessageEndingWith("request is too large");
+      TxnRequest.Builder txn = TxnRequest.newBuilder();
+      for (int i = 0; i < 200; i++) {
+        txn.addSuccessBuilder().getRequestPutBuilder().setKey(Client.bytes("key" + i));
+      }
+      assertThat(client.keys().txn(txn.build()).getResponsesCount()).isEqualTo(200);
+      var watch = WatchGrpc.newBlockingV2Stub(client.channel).watch();
+      WatchRequest.Builder create = WatchRequest.newBuilder();
+      create.getCreateRequestBuilder().setKey(Client.bytes("idle")).setProgressNotify(true);
+      watch.write(create.build());
+      assertThat(watch.read().getCreated()).isTrue();
+      assertThat(watch.read().getHeader().getRevision()).isGreaterThanOrEqualTo(3);
+    }
+  }
+
+  @Tag("long")
+  @Test
+  void a_follower_returns_a_result_that_is_larger_than_a_message_between_members()
+      throws Exception {
+    for (int node = 0; node < NODES; node++) {
+      members.start(node, NODES);
+    }
+    for (int node = 0; node < NODES; node++) {
+      for (int key = 0; key < 18; key++) {
+        members.put(node, "key" + key, "x".repeat(1 << 20));
+      }
+      var all =
+          DeleteRangeRequest.newBuilder().setKey(Client.bytes("k")).setRangeEnd(Client.bytes("l"));
+      try (Client client = members.client(node)) {
+        var keys = client.keys().withMaxInboundMessageSize(32 << 20);
+        assertThat(keys.deleteRange(all.setPrevKv(true).build()).getPrevKvsCount()).isEqualTo(18);
+      }
+    }
   }
 
   @Tag("integration")
   @Test
   void clients_and_members_can_use_tls() throws Exception {
-    scheme = "https";
+    members.scheme = "https";
     String[] names = new String[NODES];
     for (int node = 0; node < NODES; node++) {
       names[node] = "n" + node;
-      long id = Cluster.of(Flags.read(cluster(node, NODES), Map.of())).self();
+      long id = Cluster.of(Flags.read(members.flags(node, NODES), Map.of())).self();
       Certificates.make(
           directory,
           names[node],
@@ -151,9 +180,8 @@ class EtcdProcessTest {
           "ip:127.0.0.1");
     }
     Path trust = Certificates.trust(directory, names);
-    List<EtcdProcess> processes = new ArrayList<>();
     for (int node = 0; node < NODES; node++) {
-      processes.add(start(node, NODES, tls("n" + node, trust)));
+      start(node, NODES, tls("n" + node, trust));
     }
     ChannelCredentials known =
         TlsChannelCredentials.newBuilder()
@@ -161,18 +189,29 @@ class EtcdProcessTest {
             .keyManager(directory.resolve("n1.crt").toFile(), directory.resolve("n1.key").toFile())
             .build();
     try (Client client =
-        new Client(Grpc.newChannelBuilder("127.0.0.1:" + ports[0], known).build())) {
+        new Client(Grpc.newChannelBuilder("127.0.0.1:" + members.clientPort(0), known).build())) {
       assertThat(client.put("key", "value")).isEqualTo(2);
     }
     ChannelCredentials unknown =
         TlsChannelCredentials.newBuilder().trustManager(trust.toFile()).build();
     try (Client client =
-        new Client(Grpc.newChannelBuilder("127.0.0.1:" + ports[0], unknown).build())) {
+        new Client(Grpc.newChannelBuilder("127.0.0.1:" + members.clientPort(0), unknown).build())) {
       assertThatThrownBy(() -> client.get("key")).hasMessageStartingWith("UNAVAILABLE");
     }
-    for (EtcdProcess each : processes) {
-      each.close();
-    }
+    assertThat(
+            run(
+                "curl",
+                "--silent",
+                "--noproxy",
+                "*",
+                "--cacert",
+                trust,
+                "--cert",
+                directory.resolve("n1.crt"),
+                "--key",
+                directory.resolve("n1.key"),
+                "https://127.0.0.1:" + members.clientPort(0) + "/version"))
+        .startsWith("0 {\"etcdserver\"");
   }
 
   private String[] tls(String name, Path trust) {
@@ -192,10 +231,10 @@ class EtcdProcessTest {
 
   @Test
   void a_certificate_for_another_member_is_refused() throws Exception {
-    scheme = "https";
+    members.scheme = "https";
     Certificates.make(directory, "other", "uri:quorate://etcd-cluster/1");
     String[] flags = tls("other", Certificates.trust(directory, "other"));
-    long id = Cluster.of(Flags.read(cluster(0, 1), Map.of())).self();
+    long id = Cluster.of(Flags.read(members.flags(0, 1), Map.of())).self();
     assertThatThrownBy(() -> start(0, 1, flags))
         .hasMessageStartingWith("--peer-cert-file: '")
         .hasMessageEndingWith(
@@ -207,9 +246,8 @@ class EtcdProcessTest {
 
   @Test
   void health_and_metrics_are_served() throws Exception {
-    try (EtcdProcess process = start(0, 1);
-        Client client = new Client(ports[0])) {
-      assertThat(process).isNotNull();
+    start(0, 1);
+    try (Client client = members.client(0)) {
       client.put("key", "value");
       assertThat(page(0, "/health").body()).isEqualTo("{\"health\":\"true\"}");
       assertThat(page(0, "/metrics").body())
@@ -237,16 +275,8 @@ class EtcdProcessTest {
         "etcdctl",
         "--dial-timeout=30s",
         "--command-timeout=30s",
-        "--endpoints=127.0.0.1:" + ports[3 * node],
+        "--endpoints=127.0.0.1:" + members.clientPort(node),
         List.of(words.split(" ", -1)));
-  }
-
-  private String id(int node) {
-    return Long.toHexString(MemberIds.member(List.of(peer(node)), "etcd-cluster"));
-  }
-
-  private RaftOperator operator(int node) {
-    return RaftOperator.at(new PeerAddress("127.0.0.1", ports[3 * node + 1]));
   }
 
   @Tag("integration")
@@ -254,33 +284,40 @@ class EtcdProcessTest {
   @Timeout(180)
   void members_are_added_promoted_replaced_and_removed_by_etcdctl() throws Exception {
     String existing = "--initial-cluster-state=existing";
-    running.add(start(0, 1));
-    assertThat(etcdctl(0, "put key value")).startsWith("0 ");
-    String added = etcdctl(0, "member add n1 --peer-urls=" + peer(1));
-    assertThat(added).contains(id(1) + " added", "n0=" + peer(0), "n1=" + peer(1));
-    assertThat(etcdctl(0, "member list")).contains(id(1) + ", unstarted");
-    assertThat(etcdctl(0, "member add again --peer-urls=" + peer(1)))
+    start(0, 1);
+    assertThat(etcdctl(0, "--user=root:secret put key value")).startsWith("0 ");
+    String added = etcdctl(0, "member add n1 --peer-urls=" + members.peer(1));
+    assertThat(added)
+        .contains(members.hexId(1) + " added", "n0=" + members.peer(0), "n1=" + members.peer(1));
+    assertThat(etcdctl(0, "member list")).contains(members.hexId(1) + ", unstarted");
+    assertThat(etcdctl(0, "member add again --peer-urls=" + members.peer(1)))
         .contains("Peer URLs already exists");
-    running.add(start(1, 2, existing));
-    assertThat(operator(1).awaitHealthy().problems()).isEmpty();
+    start(1, 2, existing);
+    assertThat(members.operator(1).awaitHealthy().problems()).isEmpty();
 
-    assertThat(etcdctl(1, "member add n2 --learner --peer-urls=" + peer(2)))
+    assertThat(etcdctl(1, "member add n2 --learner --peer-urls=" + members.peer(2)))
         .contains(added.substring(added.indexOf("to cluster"), added.indexOf('\n')));
-    assertThat(etcdctl(1, "member promote " + id(2))).contains("in sync with leader");
-    EtcdProcess third = start(2, 3, existing);
-    running.add(third);
-    assertThat(etcdctl(1, "member promote " + id(2))).startsWith("0 ");
+    assertThat(etcdctl(1, "member promote " + members.hexId(2))).contains("in sync with leader");
+    start(2, 3, existing);
+    assertThat(
+            members
+                .eventually(
+                    2, client -> client.maintenance().status(StatusRequest.getDefaultInstance()))
+                .getIsLearner())
+        .isTrue();
+    assertThat(etcdctl(1, "member promote " + members.hexId(2))).startsWith("0 ");
 
-    third.close();
+    members.stop(2);
     Files.move(directory.resolve("n2"), directory.resolve("lost"));
-    assertThat(etcdctl(1, "member remove " + id(0))).contains("not enough started members");
-    assertThat(etcdctl(1, "member remove " + id(2))).startsWith("0 ");
-    assertThat(etcdctl(1, "member remove " + id(2))).contains("member not found");
-    assertThat(etcdctl(1, "member add n2 --peer-urls=" + peer(2))).startsWith("0 ");
-    running.add(start(2, 3, existing));
-    assertThat(operator(2).awaitHealthy().problems()).isEmpty();
+    assertThat(etcdctl(1, "member remove " + members.hexId(0)))
+        .contains("not enough started members");
+    assertThat(etcdctl(1, "member remove " + members.hexId(2))).startsWith("0 ");
+    assertThat(etcdctl(1, "member remove " + members.hexId(2))).contains("member not found");
+    assertThat(etcdctl(1, "member add n2 --peer-urls=" + members.peer(2))).startsWith("0 ");
+    start(2, 3, existing);
+    assertThat(members.operator(2).awaitHealthy().problems()).isEmpty();
 
-    assertThat(etcdctl(0, "member remove " + id(0))).startsWith("0 ");
+    assertThat(etcdctl(0, "member remove " + members.hexId(0))).startsWith("0 ");
     assertThat(etcdctl(2, "get key")).isEqualTo("0 key\nvalue\n");
     assertThat(etcdctl(2, "member list"))
         .contains("started, n1", "started, n2")
@@ -293,23 +330,25 @@ class EtcdProcessTest {
   void prometheus_has_data_for_the_dashboard_and_notices_failures() throws Exception {
     assertThat(run("promtool", "check", "rules", Prometheus.RULES.toString())).startsWith("0 ");
     List<String> targets =
-        IntStream.range(0, NODES).mapToObj(node -> "127.0.0.1:" + ports[3 * node + 2]).toList();
+        IntStream.range(0, NODES)
+            .mapToObj(node -> "127.0.0.1:" + members.metricsPort(node))
+            .toList();
     for (int node = 0; node < NODES; node++) {
-      running.add(start(node, NODES));
+      start(node, NODES);
     }
-    try (Prometheus prometheus = Prometheus.start(directory, ports[3 * NODES], targets);
-        Client client = new Client(ports[0])) {
-      assertThat(operator(0).awaitHealthy().problems()).isEmpty();
+    try (Prometheus prometheus = Prometheus.start(directory, Ports.reserve(), targets);
+        Client client = new Client(members.clientPort(0))) {
+      assertThat(members.operator(0).awaitHealthy().problems()).isEmpty();
       client.put("key", "value");
-      assertThat(Path.of(operator(0).snapshot())).exists();
+      assertThat(Path.of(members.operator(0).snapshot())).exists();
       assertThat(Prometheus.dashboardQueries()).isNotEmpty().allSatisfy(prometheus::await);
       assertThat(prometheus.await("{job='etcd'}")).contains(Prometheus.names());
       prometheus.await("absent(ALERTS{alertname!~'RaftDisk(FillsUp|Slow)'})");
 
-      running.get(2).close();
+      members.stop(2);
       prometheus.await("ALERTS{alertname='RaftNoFailureTolerated'}");
       prometheus.await("ALERTS{alertname='RaftFollowerSilent'}");
-      running.get(1).close();
+      members.stop(1);
       prometheus.await("ALERTS{alertname='RaftNoLeader'}");
     }
   }

@@ -45,12 +45,31 @@ class FlagsTest {
           --auto-compaction-mode daily | --auto-compaction-mode: 'daily' (expected: periodic or revision)
           --auto-compaction-retention soon | --auto-compaction-retention: 'soon' (expected: hours, or a duration like 1h30m)
           --listen-client-urls https://a:1 | --cert-file: '' (expected: a PEM file)
+          --max-request-bytes 10485761 | --max-request-bytes: '10485761' (expected: a number from 1 to 10485760)
+          --max-txn-ops 0 | --max-txn-ops: '0' (expected: a number from 1 on)
+          --experimental-watch-progress-notify-interval 5 | --experimental-watch-progress-notify-interval: '5' (expected: a duration like 5s)
+          --wal-dir x | --wal-dir: unknown option
           --initial-cluster-state old | --initial-cluster-state: 'old' (expected: new or existing)
           """)
   void wrong_flags_are_named_with_their_value(String arguments, String message) {
     assertThatThrownBy(() -> EtcdProcess.start(flags(arguments.split(" "))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(message);
+  }
+
+  @Test
+  void the_logging_flags_configure_the_provider() {
+    assertThat(LogFlags.properties(flags())).isEmpty();
+    assertThat(LogFlags.properties(flags("--log-level=fatal", "--log-outputs=stdout")))
+        .containsEntry("org.slf4j.simpleLogger.defaultLogLevel", "error")
+        .containsEntry("org.slf4j.simpleLogger.logFile", "System.out");
+    assertThatThrownBy(() -> LogFlags.properties(flags("--log-level=loud")))
+        .hasMessageStartingWith("--log-level: 'loud' (expected: debug, info");
+  }
+
+  @Test
+  void the_version_variable_of_an_image_is_not_a_flag() {
+    assertThat(Flags.read(List.of(), Map.of("ETCD_VERSION", "3.5")).isOn(Flags.VERSION)).isFalse();
   }
 
   /** These ids are those of an etcd 3.4.23 with this URL. */

@@ -14,6 +14,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.quorate.etcd.EtcdFake;
+import io.quorate.etcd.api.AuthGrpc;
 import io.quorate.etcd.api.ClusterGrpc;
 import io.quorate.etcd.api.ElectionGrpc;
 import io.quorate.etcd.api.KVGrpc;
@@ -44,6 +45,7 @@ class AnswersTest {
   private static final String REQUESTS =
       """
       get on fresh | KV/Range | key: "a"
+      authenticate off | Auth/Authenticate | name: "root" password: "secret"
       put a=1 | KV/Put | key: "a" value: "1"
       put a=2 prev_kv | KV/Put | key: "a" value: "2" prev_kv: true
       del missing | KV/DeleteRange | key: "missing"
@@ -110,14 +112,13 @@ class AnswersTest {
       transfer-leader bad | Maintenance/MoveLeader | targetID: 99
       """;
 
-  /** Changes of members and authentication are not offered. */
+  /** The fake has fixed members, and authentication cannot be enabled. */
   private static final Map<String, String> UNIMPLEMENTED =
       Map.of(
           "member remove unknown", "Cluster/MemberRemove",
           "member promote unknown", "Cluster/MemberPromote",
           "auth enable no root", "Auth/AuthEnable",
           "auth disable", "Auth/AuthDisable",
-          "authenticate off", "Auth/Authenticate",
           "user add", "Auth/UserAdd",
           "user add dup", "Auth/UserAdd",
           "user add empty", "Auth/UserAdd",
@@ -128,6 +129,7 @@ class AnswersTest {
 
   private final Map<String, MethodDescriptor<?, ?>> methods =
       Stream.of(
+              AuthGrpc.getServiceDescriptor(),
               KVGrpc.getServiceDescriptor(),
               LeaseGrpc.getServiceDescriptor(),
               LockGrpc.getServiceDescriptor(),
@@ -181,7 +183,8 @@ class AnswersTest {
     Map<String, String> answers = new HashMap<>();
     for (String line : Files.readAllLines(file)) {
       String[] parts = line.split(" -> ", 2);
-      answers.put(parts[0], GatewayJson.plain(errorOr(parts[1])));
+      // The reported version is a documented difference.
+      answers.put(parts[0], GatewayJson.plain(errorOr(parts[1])).replace("3.4.23", "3.4.38"));
     }
     return answers;
   }

@@ -1,4 +1,4 @@
-package io.quorate.etcd;
+package io.quorate.etcd.internal;
 
 import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.DiskFile;
@@ -9,10 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** A directory whose files are never fsynced: for data that need not outlive this process. */
-final class UnsyncedDisk implements Disk {
+public final class UnsyncedDisk implements Disk {
   private final Disk disk;
 
-  UnsyncedDisk(Path directory) {
+  /** Uses a directory of the file system. */
+  public UnsyncedDisk(Path directory) {
     disk = new FileSystemDisk(directory);
   }
 
