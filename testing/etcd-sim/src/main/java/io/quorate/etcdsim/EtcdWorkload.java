@@ -14,6 +14,7 @@ import io.quorate.etcd.api.RequestOp;
 import io.quorate.etcd.api.TxnRequest;
 import io.quorate.etcd.api.TxnResponse;
 import io.quorate.etcd.api.WatchCreateRequest;
+import io.quorate.etcd.api.WatchResponse;
 import io.quorate.etcd.machine.Command;
 import io.quorate.etcd.machine.EtcdError;
 import io.quorate.etcd.machine.Result;
@@ -45,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Clients of an etcd group. They read, write and compare registers, whose history has to be
  * linearizable; write several keys at once; renew leases, which must not end too early; compact;
- * and watch, at nodes that come and go.
+ * and watch, at nodes that come and go. {@link LocalClients} use followers, and a {@link
+ * RestoreScenario} ends each run.
  */
 final class EtcdWorkload implements Workload {
   private static final int REGISTERS = 3;
@@ -63,6 +65,9 @@ final class EtcdWorkload implements Workload {
   private final List<Watched> watched = new ArrayList<>();
   private Consumer<String> broken = what -> {};
   private final EventHistory happened = new EventHistory(what -> broken.accept(what));
+  private final LocalClients local = new LocalClients(running, what -> broken.accept(what));
+  private long starts;
+  private long restoreSeed;
   private long nowNanos;
   private final HistoryRecorder recorder = new HistoryRecorder(OPERATIONS_MAX, () -> nowNanos);
 
@@ -86,7 +91,7 @@ final class EtcdWorkload implements Workload {
   }
 
   private SimulatedEtcd start(SimMember member) {
-    return new SimulatedEtcd(member, happened, running);
+    return new SimulatedEtcd(member, happened, running, new SplittableRandom(++starts).nextLong());
   }
 
   @Override
@@ -100,6 +105,12 @@ final class EtcdWorkload implements Workload {
     SplittableRandom random = client.random();
     if (!sessions.isEmpty() && random.nextBoolean()) {
       sessions.get(random.nextInt(sessions.size())).go();
+    }
+    if (restoreSeed == 0) {
+      restoreSeed = random.nextLong();
+    }
+    if (random.nextInt(3) == 0) {
+      local.next(random, ++operations);
     }
     switch (random.nextInt(20)) {
       case 0, 1, 2, 3, 4 -> get(client);
@@ -359,6 +370,7 @@ final class EtcdWorkload implements Workload {
           guarantee ->
               broken.accept(
                   "a watcher is not %s: %s".formatted(guarantee, checker.describe(each))));
+      checkProgress(each);
     }
     renewals.forEach(
         (lease, asked) -> {
@@ -369,6 +381,18 @@ final class EtcdWorkload implements Workload {
                     .formatted(lease, end / 1_000_000, asked / 1_000_000));
           }
         });
+    new RestoreScenario(restoreSeed).run().ifPresent(broken);
     return recorder.history();
+  }
+
+  /** A client resumes from a progress notification, so that must not precede its start. */
+  private void checkProgress(Watched watcher) {
+    long start = watcher.request().getStartRevision();
+    for (WatchResponse each : watcher.responses()) {
+      long revision = each.getHeader().getRevision();
+      if (!each.getCreated() && each.getEventsCount() == 0 && revision < start - 1) {
+        broken.accept("a watcher from revision %d got progress %d".formatted(start, revision));
+      }
+    }
   }
 }

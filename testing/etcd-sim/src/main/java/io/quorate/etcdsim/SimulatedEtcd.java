@@ -2,6 +2,7 @@ package io.quorate.etcdsim;
 
 import io.quorate.etcd.machine.EtcdMachine;
 import io.quorate.etcd.machine.Group;
+import io.quorate.etcd.machine.LocalResults;
 import io.quorate.raft.RaftException;
 import io.quorate.raft.StateMachine;
 import io.quorate.raft.core.Refusal;
@@ -20,21 +21,33 @@ final class SimulatedEtcd implements StateMachine {
   /** The longest election timeout of simulated groups. */
   private static final long ELECTION_NANOS = 130_000_000;
 
+  /** Larger results do not reach a follower; the real transport has a limit too. */
+  private static final int FORWARDED_RESULT_BYTES_MAX = 16;
+
   private final EtcdMachine machine;
+  private final LocalResults results;
+  private final Group group;
   private final SimMember member;
   private final EventHistory happened;
+
+  /** The revision of the last snapshot that replaced the state. */
+  private long restoredRevision;
 
   /**
    * A node.
    *
    * @param running the latest start of each node, by id; proposals are forwarded to the leader
    *     there
+   * @param origin different for each start of each node
    */
-  SimulatedEtcd(SimMember member, EventHistory happened, Map<Long, SimulatedEtcd> running) {
+  SimulatedEtcd(
+      SimMember member, EventHistory happened, Map<Long, SimulatedEtcd> running, long origin) {
     this.member = member;
     this.happened = happened;
     machine = new EtcdMachine(member::nowNanos, ELECTION_NANOS);
-    machine.join(new Forwarding(member, running));
+    results = new LocalResults(machine, origin);
+    group = new Forwarding(member, running);
+    machine.join(group);
     member.onRoleChange(machine::roleChanged);
     member.every(TICK_NANOS, machine::tick);
     running.put(member.id(), this);
@@ -44,6 +57,25 @@ final class SimulatedEtcd implements StateMachine {
     return machine;
   }
 
+  long id() {
+    return member.id();
+  }
+
+  /** Runs a client's request when the server would admit it; never if the node crashes before. */
+  void serve(Runnable request) {
+    member.execute(() -> machine.whenRecovered(request));
+  }
+
+  /** Proposes a client's command as the server does. */
+  CompletableFuture<byte[]> propose(byte[] command) {
+    return results.propose(group, command);
+  }
+
+  /** Returns whether a revision that it has came from its log, rather than from a snapshot. */
+  boolean hasApplied(long revision) {
+    return revision > restoredRevision;
+  }
+
   @Override
   public byte[] apply(long index, ByteBuffer command) {
     throw new UnsupportedOperationException("a command without its term");
@@ -51,7 +83,7 @@ final class SimulatedEtcd implements StateMachine {
 
   @Override
   public byte[] apply(long index, long term, ByteBuffer command) {
-    byte[] result = machine.apply(index, term, command);
+    byte[] result = results.apply(index, term, command);
     happened.applied(machine, index, member.timeNanos());
     return result;
   }
@@ -64,6 +96,7 @@ final class SimulatedEtcd implements StateMachine {
   @Override
   public void restore(InputStream in) throws IOException {
     machine.restore(in);
+    restoredRevision = machine.keys().latest().revision();
   }
 
   /** Forwards proposals as a {@link io.quorate.raft.RaftNode} does: once, and never again. */
@@ -81,8 +114,15 @@ final class SimulatedEtcd implements StateMachine {
                         : null;
                 return leader == null
                     ? CompletableFuture.failedFuture(failed)
-                    : leader.member.propose(command);
+                    : leader.member.propose(command).thenApply(Forwarding::sent);
               });
+    }
+
+    private static byte[] sent(byte[] result) {
+      if (result.length > FORWARDED_RESULT_BYTES_MAX) {
+        throw new RaftException.Unknown("the result is too large", null);
+      }
+      return result;
     }
 
     @Override
