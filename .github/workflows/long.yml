@@ -32,6 +32,10 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: "22"
+      - if: matrix.module == 'etcd'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/long --drill ${{ matrix.module }}
       - if: failure()
         uses: actions/upload-artifact@v4

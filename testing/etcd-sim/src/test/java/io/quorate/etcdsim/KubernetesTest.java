@@ -1,0 +1,225 @@
+package io.quorate.etcdsim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.quorate.etcd.api.KVGrpc;
+import io.quorate.etcd.api.RangeRequest;
+import io.quorate.etcdsim.process.Nodes;
+import io.quorate.etcdsim.process.Program;
+import io.quorate.harness.ChildProcess;
+import io.quorate.harness.Installed;
+import io.quorate.harness.Ports;
+import io.quorate.testkit.tls.Certificates;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Kubernetes' API server on {@code quorate etcd}. {@code .ci/long} installs the server. */
+@Tag("long")
+@Timeout(1_200)
+class KubernetesTest {
+  private static final String MAPS = "/api/v1/namespaces/test/configmaps";
+  private static final int OBJECTS = 25;
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  @TempDir private Path directory;
+  private final int port = Ports.reserve();
+  private final String token = UUID.randomUUID().toString();
+  private HttpClient http;
+
+  @Test
+  void the_api_server_creates_pages_watches_compacts_and_survives_a_kill() throws Exception {
+    try (Nodes etcd = Nodes.start(Program.quorate(), 1, directory.resolve("etcd"), List.of());
+        ChildProcess server = apiServer(etcd.endpoints().getFirst())) {
+      http = trusting(directory.resolve("api.crt"));
+      while (send(request("/readyz")).status != 200) {
+        assertThat(server.isAlive()).as(() -> log()).isTrue();
+        LockSupport.parkNanos(POLL.toNanos());
+      }
+      create("/api/v1/namespaces", "test");
+      List<String> names = new ArrayList<>();
+      for (int i = 0; i < OBJECTS; i++) {
+        names.add("map-%02d".formatted(i));
+        create(MAPS, names.getLast());
+      }
+      assertThat(pages()).isEqualTo(names);
+      String old = await(request(MAPS), 200).at("/metadata/resourceVersion").asString();
+      watchAndCreate(names, "watched");
+
+      await(request(MAPS + "?resourceVersionMatch=Exact&resourceVersion=" + old), 410);
+      RangeRequest compacted =
+          RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("any")).setRevision(2).build();
+      assertThatThrownBy(() -> KVGrpc.newBlockingStub(etcd.channel(0)).range(compacted))
+          .hasMessageEndingWith("has been compacted");
+
+      etcd.kill(0);
+      etcd.restart(0);
+      names.add("x-after-the-kill");
+      create(MAPS, names.getLast());
+      assertThat(pages()).isEqualTo(names);
+      watchAndCreate(names, "y-watched-again");
+      assertThat(log()).doesNotContain("RequestWatchProgress feature is not supported");
+    }
+  }
+
+  private ChildProcess apiServer(String etcd) throws Exception {
+    Certificates.make(directory, "api", "ip:127.0.0.1");
+    Path key = directory.resolve("accounts.key");
+    Installed.command("openssl", "genrsa", "-out", key, "2048").runSuccessfully();
+    Path tokens =
+        Files.writeString(directory.resolve("tokens"), token + ",admin,1,system:masters\n");
+    return Installed.command(
+            "kube-apiserver",
+            "--etcd-servers=" + etcd,
+            "--etcd-compaction-interval=5s",
+            "--bind-address=127.0.0.1",
+            "--advertise-address=127.0.0.1",
+            "--secure-port=" + port,
+            "--endpoint-reconciler-type=none",
+            "--cert-dir=" + directory.resolve("certs"),
+            "--tls-cert-file=" + directory.resolve("api.crt"),
+            "--tls-private-key-file=" + directory.resolve("api.key"),
+            "--token-auth-file=" + tokens,
+            "--authorization-mode=AlwaysAllow",
+            "--service-account-issuer=https://127.0.0.1:" + port,
+            "--service-account-key-file=" + key,
+            "--service-account-signing-key-file=" + key,
+            "--service-cluster-ip-range=10.0.0.0/24")
+        .redirectTo(directory.resolve("api.log"))
+        .start();
+  }
+
+  private String log() {
+    try {
+      return Files.readString(directory.resolve("api.log"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static HttpClient trusting(Path certificate) throws Exception {
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    try (InputStream pem = Files.newInputStream(certificate)) {
+      store.setCertificateEntry(
+          "api", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+    }
+    var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(store);
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(null, trust.getTrustManagers(), null);
+    return HttpClient.newBuilder().sslContext(tls).build();
+  }
+
+  private HttpRequest.Builder request(String path) {
+    return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
+        .header("Authorization", "Bearer " + token)
+        .header("Content-Type", "application/json");
+  }
+
+  /** A response; its status is 0 if the server was not reached. */
+  private record Reply(int status, String body) {}
+
+  private Reply send(HttpRequest.Builder request) throws InterruptedException {
+    try {
+      var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      return new Reply(response.statusCode(), response.body());
+    } catch (IOException notListening) {
+      return new Reply(0, notListening.toString());
+    }
+  }
+
+  /** Repeats a request until it has one of the statuses. */
+  private JsonNode await(HttpRequest.Builder request, Integer... statuses)
+      throws InterruptedException {
+    Reply reply = send(request);
+    while (!List.of(statuses).contains(reply.status)) {
+      LockSupport.parkNanos(POLL.toNanos());
+      reply = send(request);
+    }
+    return JsonMapper.shared().readTree(reply.body);
+  }
+
+  /** A conflict means that an attempt succeeded whose response was lost. */
+  private void create(String collection, String name) throws InterruptedException {
+    String body = "{\"metadata\":{\"name\":\"%s\"}}".formatted(name);
+    await(request(collection).POST(HttpRequest.BodyPublishers.ofString(body)), 201, 409);
+  }
+
+  /** Lists the names in pages of ten; starts again if a compaction expires the continuation. */
+  private List<String> pages() throws InterruptedException {
+    List<String> names = new ArrayList<>();
+    String next = "";
+    do {
+      JsonNode page = await(request(MAPS + "?limit=10&continue=" + next), 200, 410);
+      if (page.path("code").asInt(0) == 410) {
+        return pages();
+      }
+      assertThat(page.path("items").size()).isBetween(1, 10);
+      page.path("items").forEach(item -> names.add(item.at("/metadata/name").asString()));
+      next = page.at("/metadata/continue").asString("");
+    } while (!next.isEmpty());
+    return names;
+  }
+
+  /** Expects the existing objects, the bookmark after them, and then a new object. */
+  private void watchAndCreate(List<String> names, String name) throws Exception {
+    List<String> seen = new ArrayList<>();
+    // The server ends its watches when it refills its cache, as it may after etcd's restart.
+    while (!watch(seen, name)) {
+      seen.clear();
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+    names.add(name);
+    assertThat(seen).containsExactlyInAnyOrderElementsOf(names);
+  }
+
+  private boolean watch(List<String> seen, String name) throws Exception {
+    String query =
+        "?watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
+    var response = http.send(request(MAPS + query).build(), HttpResponse.BodyHandlers.ofLines());
+    try (Stream<String> lines = response.body()) {
+      boolean isInitialized = false;
+      for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
+        String line = each.next();
+        assertThat(line).doesNotContain("RequestWatchProgress");
+        JsonNode event = JsonMapper.shared().readTree(line);
+        if (event.path("type").asString("").equals("ADDED")) {
+          seen.add(event.at("/object/metadata/name").asString());
+        } else if (line.contains("k8s.io/initial-events-end")) {
+          isInitialized = true;
+          create(MAPS, name);
+        }
+        if (isInitialized && seen.contains(name)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+}
