@@ -52,6 +52,16 @@ final class ArchiveTest {
   }
 
   @Test
+  void its_jar_runs_without_the_script() throws IOException {
+    String version = System.getProperty("quorate.version");
+    Path jar =
+        directory.resolve("with space/quorate-%1$s/lib/quorate-cli-%1$s.jar".formatted(version));
+    assertThat(
+            Command.of(Command.javaProgram(), "-jar", jar, "etcd", "--version").runSuccessfully())
+        .contains("etcd Version: 3.4.38");
+  }
+
+  @Test
   void etcd_logs_and_the_operators_tools_reach_it() throws Exception {
     String clients = "http://127.0.0.1:" + Ports.reserve();
     String peer = "127.0.0.1:" + Ports.reserve();
