@@ -50,7 +50,7 @@ class HeapShareTest {
         left -= VALUE_BYTES;
       } catch (StatusRuntimeException e) {
         if (e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
-          return e.getMessage().endsWith("space exceeded") ? "full" : e.getMessage();
+          return e.toString().endsWith("space exceeded") ? "full" : e.toString();
         }
       }
     }

@@ -72,7 +72,12 @@ final class RestoreScenario {
       nodes.add(
           new RestorableNode(
               world, network, id, Membership.of(ids), peer -> nodes.get((int) peer - 1)));
-      origins.add(Origin.values()[random.nextInt(5) / 2]);
+      origins.add(
+          switch (random.nextInt(5)) {
+            case 0, 1 -> Origin.OWN_DISK;
+            case 2, 3 -> Origin.FIRST_BACKUP;
+            default -> Origin.SECOND_BACKUP;
+          });
     }
   }
 

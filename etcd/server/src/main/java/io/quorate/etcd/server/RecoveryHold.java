@@ -26,9 +26,7 @@ final class RecoveryHold implements ServerInterceptor {
 
   private final ServerGroup group;
   private final Duration timeout;
-
-  /** Each completes with whether its call may start. */
-  private final Set<CompletableFuture<Boolean>> held = ConcurrentHashMap.newKeySet();
+  private final Set<Held<?>> held = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isOpen;
 
@@ -39,7 +37,7 @@ final class RecoveryHold implements ServerInterceptor {
 
   void open() {
     isOpen = true;
-    held.forEach(admitted -> admitted.complete(true));
+    held.forEach(each -> each.admitted.complete(true));
   }
 
   boolean isOpen() {
@@ -55,16 +53,17 @@ final class RecoveryHold implements ServerInterceptor {
     if (held.size() >= HELD_MAX) {
       return reject(call, EtcdError.TOO_MANY_REQUESTS);
     }
-    CompletableFuture<Boolean> admitted = new CompletableFuture<>();
-    held.add(admitted);
+    Held<Q> waiting = new Held<>(call, () -> next.startCall(call, headers));
+    held.add(waiting);
     if (isOpen) {
-      admitted.complete(true);
+      waiting.admitted.complete(true);
     }
     var unused =
-        admitted
+        waiting
+            .admitted
             .completeOnTimeout(false, timeout.toNanos(), NANOSECONDS)
-            .thenRun(() -> held.remove(admitted));
-    return new Held<>(call, admitted, () -> next.startCall(call, headers));
+            .thenRun(() -> held.remove(waiting));
+    return waiting;
   }
 
   private static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, EtcdError why) {
@@ -76,15 +75,14 @@ final class RecoveryHold implements ServerInterceptor {
   private final class Held<Q> extends ServerCall.Listener<Q> {
     private final Context context = Context.current();
     private final ServerCall<Q, ?> call;
-    private final CompletableFuture<Boolean> admitted;
+
+    /** Completes with whether the call may start. */
+    private final CompletableFuture<Boolean> admitted = new CompletableFuture<>();
+
     private CompletableFuture<ServerCall.Listener<Q>> handler;
 
-    Held(
-        ServerCall<Q, ?> call,
-        CompletableFuture<Boolean> admitted,
-        Supplier<ServerCall.Listener<Q>> start) {
+    Held(ServerCall<Q, ?> call, Supplier<ServerCall.Listener<Q>> start) {
       this.call = call;
-      this.admitted = admitted;
       handler = admitted.thenApply(mayStart -> inContext(mayStart ? start : this::timedOut));
     }
 

@@ -49,7 +49,7 @@ public final class Restoration {
     return machine.keys().latest();
   }
 
-  /** Returns a hash that is the same for all who restore one backup with the same members. */
+  /** Returns a hash that is the same wherever one backup is restored with the same members. */
   public String lineage() throws IOException {
     MessageDigest digest = SnapshotFormat.digest();
     try (StateMachine.View state = machine.snapshot();
