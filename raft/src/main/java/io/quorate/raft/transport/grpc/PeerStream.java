@@ -350,7 +350,8 @@ final class PeerStream {
           Long.toUnsignedString(node),
           address,
           method.getBareMethodName(),
-          status,
+          // Its own toString has the stack trace of the cause.
+          status.withCause(null) + (status.getCause() == null ? "" : " " + status.getCause()),
           refusal);
     }
     open = false;
