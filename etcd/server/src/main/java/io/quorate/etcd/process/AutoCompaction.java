@@ -1,7 +1,9 @@
 package io.quorate.etcd.process;
 
+import io.quorate.etcd.store.Store;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.OptionalLong;
 
 /**
  * Decides when the history is compacted: to keep that of some time, or some number of revisions.
@@ -41,6 +43,15 @@ final class AutoCompaction {
     return text.matches("\\d{1,6}")
         ? Duration.ofHours(Long.parseLong(text))
         : flags.duration(Flags.COMPACTION_RETENTION, "hours, or a duration like 1h30m");
+  }
+
+  /** Returns the revision to which a store is to be compacted now, if any. */
+  OptionalLong next(long now, Store store) {
+    long revision = due(now, store.revision());
+    // A store that was never compacted is at -1, but 0 means that nothing is due.
+    return revision > Math.max(0, store.compacted())
+        ? OptionalLong.of(revision)
+        : OptionalLong.empty();
   }
 
   /** The revision to compact now; 0 for none. */

@@ -16,7 +16,6 @@ import io.quorate.etcd.machine.Watches;
 import io.quorate.etcd.server.EtcdMember;
 import io.quorate.etcd.server.EtcdServer;
 import io.quorate.etcd.server.MemberChanges;
-import io.quorate.etcd.store.Store;
 import io.quorate.raft.RaftServer;
 import io.quorate.raft.ServerConfig;
 import io.quorate.raft.core.CoreConfig;
@@ -32,6 +31,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -132,13 +132,11 @@ public final class EtcdProcess implements AutoCloseable {
   }
 
   private void compact(AutoCompaction compaction) {
-    Store store = member.machine().keys().latest();
-    long revision = compaction.due(Ticker.system().nanos(), store.revision());
-    if (revision > store.compacted() && member.node().role().role() == Role.LEADER) {
-      var unused =
-          member
-              .group()
-              .propose(Command.of(CompactionRequest.newBuilder().setRevision(revision).build()));
+    OptionalLong due = compaction.next(Ticker.system().nanos(), member.machine().keys().latest());
+    if (due.isPresent() && member.node().role().role() == Role.LEADER) {
+      CompactionRequest request =
+          CompactionRequest.newBuilder().setRevision(due.getAsLong()).build();
+      var unused = member.group().propose(Command.of(request));
     }
   }
 

@@ -3,6 +3,7 @@ package io.quorate.etcd.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.etcd.store.KeySpace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,14 @@ class FlagsTest {
       }
     }
     assertThat(compacted).isGreaterThan(1_080);
+  }
+
+  @Test
+  void without_a_retention_nothing_is_compacted_not_even_to_revision_zero() {
+    assertThat(
+            AutoCompaction.of(flags(), 0)
+                .next(Duration.ofDays(1).toNanos(), new KeySpace().latest()))
+        .isEmpty();
   }
 
   @Test
