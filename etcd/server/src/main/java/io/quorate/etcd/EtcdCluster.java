@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.etcd.api.CompactionRequest;
 import io.quorate.etcd.api.DeleteRangeRequest;
 import io.quorate.etcd.api.LeaseRevokeRequest;
+import io.quorate.etcd.internal.HeapShare;
 import io.quorate.etcd.machine.Command;
 import io.quorate.etcd.machine.LeaseTable;
 import io.quorate.etcd.server.EtcdMember;

@@ -5,6 +5,8 @@ import io.grpc.SynchronizationContext;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.quorate.etcd.api.Member;
+import io.quorate.etcd.internal.HeapShare;
+import io.quorate.etcd.internal.ServerOptions;
 import io.quorate.etcd.machine.EtcdMachine;
 import io.quorate.etcd.machine.Quota;
 import io.quorate.etcd.server.EtcdServer;
@@ -58,7 +60,7 @@ public final class EtcdFake implements AutoCloseable {
             machine,
             group,
             Runnable::run,
-            heap.options());
+            ServerOptions.sharingHeap(heap));
     try {
       server.start();
     } catch (IOException e) {

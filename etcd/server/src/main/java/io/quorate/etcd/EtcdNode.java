@@ -1,5 +1,6 @@
 package io.quorate.etcd;
 
+import io.quorate.etcd.internal.HeapShare;
 import io.quorate.etcd.server.EtcdMember;
 import io.quorate.etcd.server.Trash;
 import io.quorate.raft.transport.local.LocalNetwork;

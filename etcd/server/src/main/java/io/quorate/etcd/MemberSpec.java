@@ -3,6 +3,8 @@ package io.quorate.etcd;
 import io.quorate.core.wal.FileSystemDisk;
 import io.quorate.core.wal.WalConfig;
 import io.quorate.etcd.api.Member;
+import io.quorate.etcd.internal.HeapShare;
+import io.quorate.etcd.internal.ServerOptions;
 import io.quorate.etcd.internal.UnsyncedDisk;
 import io.quorate.etcd.machine.Quota;
 import io.quorate.etcd.server.EtcdMember;
@@ -77,7 +79,7 @@ record MemberSpec(
             Membership.of(ids),
             EtcdServer.sockets(
                 List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)), null),
-            heap.options());
+            ServerOptions.sharingHeap(heap));
     heap.started(id, member.machine().keys());
     member.server().advertise(List.of(endpoint(member)));
     return member;

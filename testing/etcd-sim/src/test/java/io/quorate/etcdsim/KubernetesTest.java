@@ -32,6 +32,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,11 +53,16 @@ class KubernetesTest {
   private final String token = UUID.randomUUID().toString();
   private HttpClient http;
 
+  @BeforeEach
+  void certify() throws Exception {
+    Certificates.make(directory, "api", "ip:127.0.0.1");
+    http = trusting(directory.resolve("api.crt"));
+  }
+
   @Test
   void the_api_server_creates_pages_watches_compacts_and_survives_a_kill() throws Exception {
     try (Nodes etcd = Nodes.start(Program.quorate(), 1, directory.resolve("etcd"), List.of());
         ChildProcess server = apiServer(etcd.endpoints().getFirst())) {
-      http = trusting(directory.resolve("api.crt"));
       while (send(request("/readyz")).status != 200) {
         assertThat(server.isAlive()).as(() -> log()).isTrue();
         LockSupport.parkNanos(POLL.toNanos());
@@ -88,7 +94,6 @@ class KubernetesTest {
   }
 
   private ChildProcess apiServer(String etcd) throws Exception {
-    Certificates.make(directory, "api", "ip:127.0.0.1");
     Path key = directory.resolve("accounts.key");
     Installed.command("openssl", "genrsa", "-out", key, "2048").runSuccessfully();
     Path tokens =

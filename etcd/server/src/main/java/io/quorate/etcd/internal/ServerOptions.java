@@ -3,7 +3,6 @@ package io.quorate.etcd.internal;
 import io.quorate.etcd.machine.RequestChecks;
 import io.quorate.etcd.machine.Watches;
 import java.time.Duration;
-import java.util.function.LongPredicate;
 
 /**
  * The limits of one member.
@@ -11,22 +10,36 @@ import java.util.function.LongPredicate;
  * @param txnOperationsMax the most comparisons or operations in one list of a transaction
  * @param requestBytesMax the largest write request
  * @param progressInterval see {@link Watches#progressInterval}
- * @param fitsHeap whether the state may grow by so many bytes, besides the member's own quota
+ * @param heap limits the state, besides the member's own quota
  */
 public record ServerOptions(
-    int txnOperationsMax, int requestBytesMax, Duration progressInterval, LongPredicate fitsHeap) {
+    int txnOperationsMax, int requestBytesMax, Duration progressInterval, Heap heap) {
+
+  /** Decides whether the heap has room for a write. */
+  @FunctionalInterface
+  public interface Heap {
+    /** Admits every write. */
+    Heap UNLIMITED = (requestBytes, inFlightBytes) -> true;
+
+    /**
+     * Returns whether a write may be proposed.
+     *
+     * @param inFlightBytes the size of the member's writes that are not applied yet, with this one
+     */
+    boolean admit(long requestBytes, long inFlightBytes);
+  }
 
   /** Returns etcd's defaults, for a member that has the heap to itself. */
   public static ServerOptions defaults() {
-    return sharingHeap(bytes -> true);
+    return sharingHeap(Heap.UNLIMITED);
   }
 
   /** Returns etcd's defaults, for a member that shares the heap with others. */
-  public static ServerOptions sharingHeap(LongPredicate fitsHeap) {
+  public static ServerOptions sharingHeap(Heap heap) {
     return new ServerOptions(
         RequestChecks.TXN_OPERATIONS_MAX,
         RequestChecks.REQUEST_BYTES_MAX,
         Watches.PROGRESS_INTERVAL,
-        fitsHeap);
+        heap);
   }
 }

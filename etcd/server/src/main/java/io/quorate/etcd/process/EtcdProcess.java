@@ -9,6 +9,7 @@ import io.quorate.core.time.Ticker;
 import io.quorate.core.wal.WalException;
 import io.quorate.etcd.api.CompactionRequest;
 import io.quorate.etcd.internal.EtcdVersion;
+import io.quorate.etcd.internal.HeapShare;
 import io.quorate.etcd.internal.ServerOptions;
 import io.quorate.etcd.machine.Command;
 import io.quorate.etcd.machine.Quota;
@@ -52,6 +53,7 @@ public final class EtcdProcess implements AutoCloseable {
   private final EtcdMember member;
   private final @Nullable MetricsListener metrics;
   private final RefusalWatch refusals;
+  private final HeapShare heap = new HeapShare(1);
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("quorate-etcd-process").factory());
@@ -66,7 +68,7 @@ public final class EtcdProcess implements AutoCloseable {
     List<String> advertised = clientUrls(flags);
     CoreConfig core = core(flags, cluster);
     EtcdServer.Identity identity = identity(flags, cluster, core);
-    ServerOptions options = options(flags);
+    ServerOptions options = options();
     AutoCompaction compaction = AutoCompaction.of(flags, Ticker.system().nanos());
     metrics =
         flags.isSet(Flags.LISTEN_METRICS_URLS)
@@ -90,6 +92,7 @@ public final class EtcdProcess implements AutoCloseable {
             new MemberChanges(member.node(), operator, urls -> MemberIds.member(urls, token)),
             directory.isFounder());
     member.server().advertise(advertised);
+    heap.started(cluster.self(), member.machine().keys());
     refusals = new RefusalWatch(transport);
     try {
       directory.upgrade(member.node());
@@ -199,13 +202,13 @@ public final class EtcdProcess implements AutoCloseable {
         quota == 0 ? Quota.defaultBytes() : quota);
   }
 
-  private static ServerOptions options(Flags flags) {
+  private ServerOptions options() {
     Duration progress = flags.duration(Flags.PROGRESS_INTERVAL, "a duration like 5s");
     return new ServerOptions(
         flags.number(Flags.MAX_TXN_OPS, 1, Integer.MAX_VALUE),
         flags.number(Flags.MAX_REQUEST_BYTES, 1, REQUEST_BYTES_MAX),
         progress.isZero() ? Watches.PROGRESS_INTERVAL : progress,
-        bytes -> true);
+        flags.number(Flags.QUOTA_BYTES, 0) == 0 ? heap : ServerOptions.Heap.UNLIMITED);
   }
 
   private static CoreConfig core(Flags flags, Cluster cluster) {
@@ -236,5 +239,6 @@ public final class EtcdProcess implements AutoCloseable {
       metrics.close();
     }
     member.close();
+    heap.stopped(member.node().self());
   }
 }

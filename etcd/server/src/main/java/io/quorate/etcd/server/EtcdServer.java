@@ -91,7 +91,7 @@ public final class EtcdServer implements AutoCloseable {
     members = new MemberTable(machine, identity.members, identity.id, identity.cluster);
     Calls calls = new Calls(members::cluster, identity.id, () -> group.role().term());
     SpaceGuard quota =
-        new SpaceGuard(machine, group, identity.id, identity.quotaBytes, options.fitsHeap());
+        new SpaceGuard(machine, group, identity.id, identity.quotaBytes, options.heap());
     LockQueue turns = new LockQueue(machine, group, quota);
     cluster = new ClusterService(members, group, calls, threads);
     watches = new WatchService(machine, group, calls);

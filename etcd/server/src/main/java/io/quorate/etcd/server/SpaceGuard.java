@@ -3,13 +3,13 @@ package io.quorate.etcd.server;
 import io.quorate.etcd.api.AlarmRequest;
 import io.quorate.etcd.api.AlarmRequest.AlarmAction;
 import io.quorate.etcd.api.AlarmType;
+import io.quorate.etcd.internal.ServerOptions;
 import io.quorate.etcd.machine.Command;
 import io.quorate.etcd.machine.EtcdError;
 import io.quorate.etcd.machine.EtcdMachine;
 import io.quorate.etcd.machine.Group;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongPredicate;
 
 /**
  * Keeps the state below its quota. The member that first has no room for a request raises the alarm
@@ -20,18 +20,18 @@ final class SpaceGuard {
   private final Group group;
   private final long member;
   private final long quotaBytes;
-  private final LongPredicate fitsHeap;
+  private final ServerOptions.Heap heap;
 
   /** The size of the writes that were admitted and are not applied yet. */
   private final AtomicLong inFlightBytes = new AtomicLong();
 
   SpaceGuard(
-      EtcdMachine machine, Group group, long member, long quotaBytes, LongPredicate fitsHeap) {
+      EtcdMachine machine, Group group, long member, long quotaBytes, ServerOptions.Heap heap) {
     this.machine = machine;
     this.group = group;
     this.member = member;
     this.quotaBytes = quotaBytes;
-    this.fitsHeap = fitsHeap;
+    this.heap = heap;
   }
 
   /**
@@ -43,7 +43,8 @@ final class SpaceGuard {
     long growth = inFlightBytes.addAndGet(bytes);
     boolean fits =
         bytes == 0
-            || (machine.keys().latest().bytes() + growth <= quotaBytes && fitsHeap.test(growth));
+            || (machine.keys().latest().bytes() + growth <= quotaBytes
+                && heap.admit(bytes, growth));
     if (fits) {
       return group
           .propose(command)
