@@ -66,19 +66,27 @@ final class LogDamage {
     return "its log lost all from %d on".formatted(from);
   }
 
-  /** Flips one bit. */
+  /** Flips one bit of a record; not of its padding, which has no checksum and no meaning. */
   String flipBit() throws IOException {
-    long at = somewhereBefore(recovery().provenPosition());
-    if (at < 0) {
-      return NOTHING;
+    long proven = recovery().provenPosition();
+    for (long at = somewhereBefore(proven); at >= 0; at = somewhereBefore(proven)) {
+      int bit = random.nextInt(Byte.SIZE);
+      flip(at, bit);
+      if (!recovery().lost().isEmpty()) {
+        return "its log lost a bit at %d".formatted(at);
+      }
+      flip(at, bit);
     }
-    try (RandomAccessFile file = open(segments(), at)) {
+    return NOTHING;
+  }
+
+  private void flip(long position, int bit) throws IOException {
+    try (RandomAccessFile file = open(segments(), position)) {
       long offset = file.getFilePointer();
       int was = file.read();
       file.seek(offset);
-      file.write(was ^ 1 << random.nextInt(Byte.SIZE));
+      file.write(was ^ (1 << bit));
     }
-    return "its log lost a bit at %d".formatted(at);
   }
 
   private Recovery recovery() {

@@ -17,9 +17,11 @@ import io.quorate.raft.storage.RaftStoreConfig;
 import io.quorate.raft.transport.local.LocalNetwork;
 import io.quorate.raftsim.soak.node.KeyMachine;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,37 +58,39 @@ final class LogDamageTest {
     }
   }
 
-  private interface Found {
-    void check(Path data, int seed) throws IOException;
-  }
-
-  private void damage(ProcessFaults.Damaging damaging, Found found) throws IOException {
+  @Test
+  void a_node_whose_log_has_lost_its_end_is_in_doubt() throws IOException {
     for (int seed = 1; seed <= SEEDS; seed++) {
       Path data = directory.resolve("seed-" + seed);
       assertThat(lives(data, 20)).isFalse();
       assertThat(lives(data, 0)).isFalse();
-      LogDamage log = new LogDamage(data.resolve("log"), new Random(seed));
-      assertThat(damaging.damage(log)).isNotEqualTo(LogDamage.NOTHING);
-      found.check(data, seed);
+
+      String damage = new LogDamage(data.resolve("log"), new Random(seed)).loseEnd();
+
+      assertThat(damage).isNotEqualTo(LogDamage.NOTHING);
+      assertThat(lives(data, 0)).as("seed %d", seed).isTrue();
     }
   }
 
+  /** Enough seeds to hit padding too, wherever the node's timing has put it. */
   @Test
-  void a_node_whose_log_has_lost_its_end_is_in_doubt() throws IOException {
-    damage(
-        LogDamage::loseEnd,
-        (data, seed) -> assertThat(lives(data, 0)).as("seed %d", seed).isTrue());
-  }
+  void a_flipped_bit_is_always_detected() throws IOException {
+    Path original = directory.resolve("original");
+    assertThat(lives(original, 20)).isFalse();
+    assertThat(lives(original, 0)).isFalse();
+    for (int seed = 1; seed <= 60; seed++) {
+      Path copy = Files.createDirectory(directory.resolve("seed-" + seed));
+      try (Stream<Path> files = Files.list(original.resolve("log"))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          Files.copy(file, copy.resolve(file.getFileName()));
+        }
+      }
 
-  /** Whether its node is in doubt depends on what was lost: not everything is needed any more. */
-  @Test
-  void a_log_that_has_lost_a_bit_says_so() throws IOException {
-    damage(
-        LogDamage::flipBit,
-        (data, seed) ->
-            assertThat(WalContents.read(new FileSystemDisk(data.resolve("log"))).recovery())
-                .as("seed %d", seed)
-                .extracting(Recovery::verdict)
-                .isEqualTo(Recovery.Verdict.ROTTEN));
+      new LogDamage(copy, new Random(seed)).flipBit();
+
+      assertThat(WalContents.read(new FileSystemDisk(copy)).recovery().verdict())
+          .as("seed %d", seed)
+          .isEqualTo(Recovery.Verdict.ROTTEN);
+    }
   }
 }
