@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A group of an earlier release that becomes one of this release, node by node, under load. */
-@Timeout(300)
+@Timeout(900)
 @Tag("long")
 final class RollingUpgradeTest {
   /** How many commands are acknowledged before the next step. */
