@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  *     Default 200 ms
  * @param recoveriesMax how many recovered transactions may have calls out at once; one that takes
  *     longer than 500 ms stops counting. 1 to {@value #RECOVERIES_MAX}. Default 64
- * @param liveMax how many transactions may be under way in memory; further starts are rejected, and
+ * @param liveMax how many transactions may be in flight in memory; further starts are rejected, and
  *     recovery waits. 1 or more. Default 100 000, a few KiB each beside their payloads
  * @param putAsideAfter a transaction that waits longer than this before its next attempt is dropped
  *     from memory and read again when due; 0 or more. Default 2 s
