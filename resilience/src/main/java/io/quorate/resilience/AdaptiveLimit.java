@@ -1,120 +1,111 @@
 package io.quorate.resilience;
 
-import static java.util.Objects.requireNonNull;
-
-import io.quorate.core.time.Ticker;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 
 /**
- * How many calls to a service may be in flight, found by measuring.
+ * A concurrency limit that stays at its maximum until there is evidence of overload.
  *
- * <p>By Little's law a service of {@code W} workers that each need {@code b} for a call handles
- * {@code W / b} calls a second. With more than {@code W} in flight it handles no more of them; the
- * rest wait in a queue, and latency grows: {@code latency = b * inFlight / W}. So the limit
+ * <p>Load shedding starts when
  *
  * <ul>
- *   <li>grows by its square root while it is used and latency stays below {@value #TOLERANCE} times
- *       the base latency {@code b}
- *   <li>is halved for a moment when latency exceeds that, or when more calls time out than usual.
- *       If the calls become faster by some share, that share of them had only waited: the limit
- *       becomes what remains. If they do not, the service itself has become slower: {@code b} is
- *       what was measured, and the limit goes back
- *   <li>shrinks by a tenth while the service quickly rejects calls
- *   <li>falls at once to {@value #RESERVE} times the calls that were in flight while all was well,
- *       when nearly all time is spent on calls that time out; it is halved if that is not enough
+ *   <li>many calls time out, or the service rejects them as overload; or
+ *   <li>a {@linkplain QueueDetector growing queue} has become so long that the next call would use
+ *       {@value #DEADLINE_RATIO} of its timeout, by Little's law: {@code latency = inFlight /
+ *       throughput}.
  * </ul>
  *
- * <p>Latency is the mean time of successful calls, divided by the share of calls that succeed: a
- * call that times out is made for nothing, and so counts as time that others need.
+ * <p>While it lasts, each window multiplies the limit by {@code target / latency}. The target is
+ * {@value #TOLERANCE} times the latency without a queue, the base latency, but at most a quarter of
+ * the way from there to the timeout. The service thus stays fully used behind a short queue.
+ * Critical calls are admitted as long as they can be expected to finish in time. The base latency
+ * may have been measured behind a queue, so the limit is briefly lowered every {@link
+ * #PROBE_INTERVAL} to measure it again, as Envoy's adaptive concurrency filter does.
  *
- * <p>The same test is made every {@value #TEST_SECONDS} s while the limit is used: {@code b} could
- * have been measured with a queue. To reduce the limit in order to measure {@code b} is the idea of
- * Envoy's adaptive concurrency filter.
+ * <p>Shedding stops after {@link #CALM} without timeouts or rejections from the service, if the
+ * limit was not reached in that time or latency is back to normal.
  *
- * <p>Any thread. A call costs no lock unless it is part of the sample.
+ * <p>Thread-safe. Only the first {@value #SAMPLES_MAX} calls of a window take the lock.
  */
 final class AdaptiveLimit implements ConcurrencyLimit {
   private static final double TOLERANCE = 2;
-  private static final long TEST_SECONDS = 30;
+  private static final double DEADLINE_RATIO = 0.75;
+  private static final double CRITICAL_DEADLINE_RATIO = 0.9;
 
-  /** With half the limit, calls that still wait in a queue are nearly twice as fast. */
-  private static final double STILL_WAITING = 0.6;
+  /** Latencies within this factor of each other count as equal. */
+  private static final double NOISE = 1.25;
 
-  /** Calls that became so much slower with half the limit came from a growing queue. */
-  private static final double STILL_CHANGING = 1.25;
+  /** Below {@code 1 / TOLERANCE}, so that a probe finds no queue if the base latency is right. */
+  private static final double PROBE_RATIO = 0.4;
 
-  /** From this share of calls on, timeouts and rejections count as overload. */
-  private static final double DROPS = 0.1;
+  /** The limit doubles in each window without a queue, so after these it is not the reason. */
+  private static final int NORMAL_WINDOWS = 3;
 
-  private static final double SHRINK = 0.9;
+  private static final int SAMPLES_MIN = 10;
+  private static final int SAMPLES_MAX = 200;
+  private static final long WINDOW = Duration.ofMillis(50).toNanos();
 
-  /** The service fails when calls that were dropped took this share of the time of all. */
-  private static final double FAILING = 0.66;
+  /** Longer, because noise in these windows moves the limit. */
+  private static final long SHEDDING_WINDOW = Duration.ofMillis(200).toNanos();
 
-  /** So many dropped calls are enough to say so. */
-  private static final int FAILING_MIN = 10;
-
-  private static final double RESERVE = 1.5;
-  private static final int SAMPLES_MIN = 100;
-  private static final int TEST_SAMPLES_MIN = 50;
-  private static final int SAMPLES_MAX = 500;
-  private static final long WINDOW_MIN = Duration.ofMillis(100).toNanos();
-  private static final long WINDOW_MAX = Duration.ofSeconds(1).toNanos();
-  private static final long TEST_MAX = Duration.ofSeconds(5).toNanos();
+  private static final long CALM = Duration.ofSeconds(2).toNanos();
+  private static final long PROBE_INTERVAL = Duration.ofSeconds(15).toNanos();
 
   private final int min;
   private final int max;
+  private final IntSupplier inFlightNow;
+  private final StateListener listener;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile int limit;
-  private volatile int unmeasured;
+  private volatile int critical;
+  private volatile boolean isShedding;
 
-  /** One call in so many is part of the sample; a power of two, less one. */
-  private volatile int skips;
+  /** While {@code isSkipping}, calls that end before {@code resumeAt} are not sampled. */
+  private volatile boolean isSkipping;
 
-  // What follows is guarded by the lock.
+  private volatile long resumeAt;
+
+  // The remaining fields are guarded by the lock.
+  private final QueueDetector queue = new QueueDetector();
+  private LoadSample sample = new LoadSample();
+  private LoadSample previous = new LoadSample();
+  private long previousAt;
+
+  /** Moving averages of the healthy service; 0 until measured. */
+  private double usualLatency;
+
+  private double usualInFlight;
+
+  /** The calls that have timed out in consecutive windows. */
+  private int timeouts;
+
+  /** When the last call timed out or was rejected, and which of the two. */
+  private long droppedAt;
+
+  private boolean wasRejected;
+  private long reachedAt;
+
+  // These are meaningful while shedding.
   private double exact;
   private double base;
-  private long windowFrom;
-  private long latencySum;
-  private int samples;
-  private int drops;
-  private long droppedSum;
-  private int inFlightMax;
-  private long inFlightSum;
-  private long testedAt;
+  private long loweredAt;
+  private long probedAt;
+  private boolean isProbing;
 
-  /**
-   * Whether latency never exceeded the tolerance: until then the limit doubles while it is used.
-   */
-  private boolean isNew = true;
+  /** Whether the service may still be working off calls that have already timed out. */
+  private boolean isDraining;
 
-  private boolean isFailing;
+  private boolean wasSlow;
+  private int normalWindows;
 
-  /** How many calls were in flight on average when all was well; 0 if it never was. */
-  private double usual;
-
-  /** The share of calls that time out whatever the limit is. */
-  private double dropsBase = 1;
-
-  /** The limit and the latency before the test that is under way; 0 if there is none. */
-  private double limitBefore;
-
-  private double latencyBefore;
-
-  /**
-   * Begins with a limit.
-   *
-   * @param initial from {@code min} to {@code max}
-   */
-  AdaptiveLimit(int initial, int min, int max, Ticker ticker) {
+  AdaptiveLimit(int min, int max, IntSupplier inFlightNow, StateListener listener) {
+    this.inFlightNow = inFlightNow;
     this.min = min;
     this.max = max;
-    this.limit = initial;
-    this.unmeasured = initial;
-    this.exact = initial;
-    windowFrom = requireNonNull(ticker, "ticker").nanos();
-    testedAt = windowFrom;
+    this.listener = listener;
+    limit = max;
+    critical = max;
   }
 
   @Override
@@ -123,136 +114,259 @@ final class AdaptiveLimit implements ConcurrencyLimit {
   }
 
   @Override
-  public int unmeasured() {
-    return unmeasured;
+  public int critical() {
+    return critical;
   }
 
   @Override
-  public void ended(long nowNanos, long latencyNanos, int inFlight, boolean dropped) {
-    if (((latencyNanos >>> 4) & skips) != 0 || !lock.tryLock()) {
+  public boolean isShedding() {
+    return isShedding;
+  }
+
+  @Override
+  public boolean isExcess(int inFlight) {
+    return isShedding && inFlight > Math.max(min, limit / 2);
+  }
+
+  @Override
+  public boolean reached(long now) {
+    lock.lock();
+    try {
+      if (isShedding ? isCalm(now, droppedAt) && isCalm(now, reachedAt) : isCalm(now, previousAt)) {
+        boolean wasLowered = limit < max;
+        lift();
+        return wasLowered;
+      }
+      reachedAt = now;
+      if (!isShedding && queue.hasQueue()) {
+        base = Math.min(queue.latencyBefore(), usualLatency);
+        droppedAt = now;
+        lower(now, queue.capacity() * target(previous));
+        startShedding(
+            now, "calls are queueing, latency is %.0f ms".formatted(previous.latency() / 1e6));
+      }
+      return false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean isCalm(long now, long since) {
+    return now - since > CALM;
+  }
+
+  @Override
+  public void ended(long now, long latencyNanos, long timeoutNanos, int inFlight, Signal signal) {
+    if ((isSkipping && now - resumeAt < 0) || !lock.tryLock()) {
       return;
     }
     try {
-      if (nowNanos - windowFrom < 0) {
+      isSkipping = false;
+      if (signal != Signal.RESPONSE) {
+        droppedAt = now;
+        wasRejected = signal == Signal.REJECTION;
+        if (isShedding && now - latencyNanos - loweredAt < 0) {
+          return; // The limit has already been lowered for this call.
+        }
+      }
+      if (isDraining) {
+        if (signal != Signal.TIMEOUT && now - latencyNanos - loweredAt >= 0) {
+          isDraining = false;
+          lower(now, exact);
+        }
         return;
       }
-      samples++;
-      latencySum += latencyNanos;
-      inFlightMax = Math.max(inFlightMax, inFlight);
-      inFlightSum += inFlight;
-      if (dropped) {
-        drops++;
-        droppedSum += latencyNanos;
-      }
-      if (isWindowOver(nowNanos - windowFrom)) {
-        update(nowNanos);
-        unmeasured = limitBefore > 0 ? (int) limitBefore : limit;
-        adjustSampling();
-        // Most calls that were in flight when the limit changed say nothing about the new one.
-        long typical = fails() ? droppedSum / drops : latencySum / samples;
-        windowFrom = nowNanos + Math.min(2 * WINDOW_MAX, 2 * typical);
-        latencySum = 0;
-        samples = 0;
-        drops = 0;
-        droppedSum = 0;
-        inFlightMax = 0;
-        inFlightSum = 0;
+      sample.add(now, latencyNanos, timeoutNanos, inFlight, signal);
+      long windowEnd = sample.from() + (isShedding ? SHEDDING_WINDOW : WINDOW);
+      int needed = isShedding ? Math.min(SAMPLES_MIN, limit) : SAMPLES_MIN;
+      boolean isFull = sample.calls() >= SAMPLES_MAX;
+      if (isFull || (sample.calls() >= needed && now - windowEnd >= 0)) {
+        skipUntil(sample.from() + WINDOW);
+        closeWindow(now);
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private boolean isWindowOver(long passed) {
-    boolean isTest = limitBefore > 0;
-    boolean isEnough =
-        samples >= (isTest ? TEST_SAMPLES_MIN : SAMPLES_MIN) || (drops >= FAILING_MIN && fails());
-    // A test is decided by a difference, for which few calls are not enough.
-    return (isEnough && passed >= WINDOW_MIN) || passed >= (isTest ? TEST_MAX : WINDOW_MAX);
+  private void skipUntil(long nanos) {
+    resumeAt = nanos;
+    isSkipping = true;
   }
 
-  private boolean fails() {
-    return drops == samples || droppedSum > latencySum * FAILING;
-  }
-
-  private void adjustSampling() {
-    if (samples > SAMPLES_MAX) {
-      skips = skips * 2 + 1;
-    } else if (samples < 2 * SAMPLES_MIN) {
-      skips = skips / 2;
+  private void closeWindow(long now) {
+    previous = sample;
+    previousAt = now;
+    sample = new LoadSample();
+    if (isShedding) {
+      adjust(now, previous);
+    } else {
+      watch(now, previous);
     }
   }
 
-  private void update(long now) {
-    if (fails()) {
-      fall(now);
+  /** Looks for evidence of overload. */
+  private void watch(long now, LoadSample window) {
+    timeouts = window.isTimingOut() ? timeouts + window.timeouts() : 0;
+    if (isCalm(now, droppedAt)) {
+      timeouts = 0;
+    } else if (window.isRejecting()) {
+      base = 0;
+      critical = min;
+      lower(now, window.inFlight() * backoff(window));
+      startShedding(
+          now,
+          "the service rejected %d of %d calls".formatted(window.rejections(), window.calls()));
       return;
     }
-    isFailing = false;
-    double dropped = (double) drops / samples;
-    double successful = (double) (latencySum - droppedSum) / (samples - drops);
-    double latency = successful / (1 - dropped);
-    if (dropped > DROPS && droppedSum < drops * latency / 2) {
-      isNew = false;
-      limitBefore = 0;
-      set(exact * SHRINK);
-    } else if (limitBefore > 0) {
-      finishTest(latency, dropped);
+    // The stragglers of a large burst time out together, but are few compared with the burst.
+    if (timeouts >= window.inFlight() / 4) {
+      base = 0;
+      drain(now, usualInFlight == 0 ? window.inFlight() / 2 : usualInFlight * TOLERANCE);
+      startShedding(now, "%d of %d calls timed out".formatted(window.timeouts(), window.calls()));
+      return;
+    }
+    if (queue.observe(now, window, inFlightNow.getAsInt())) {
+      limit = deadlineLimit(queue.capacity(), window, DEADLINE_RATIO);
     } else {
-      adapt(now, latency, dropped);
+      learn(window);
+      limit = max;
+    }
+    critical = limit;
+  }
+
+  private void learn(LoadSample window) {
+    if (usualLatency == 0) {
+      usualLatency = window.latency();
+      usualInFlight = window.inFlight();
+    } else if (window.latency() > usualLatency * TOLERANCE) {
+      usualLatency *= 1.05; // Only a lasting change is the new normal.
+    } else {
+      usualLatency += (window.latency() - usualLatency) / 8;
+      usualInFlight += (window.inFlight() - usualInFlight) / 8;
     }
   }
 
-  /** Nothing that was measured before is true of a service that fails. */
-  private void fall(long now) {
-    set(isFailing || usual == 0 ? exact / 2 : Math.min(exact / 2, usual * RESERVE));
-    isFailing = true;
-    isNew = false;
-    limitBefore = 0;
-    base = 0;
-    dropsBase = 1;
-    testedAt = now;
+  /** Returns the longest queue in which a call can be expected to finish in time. */
+  private int deadlineLimit(double throughput, LoadSample window, double ratio) {
+    return (int) Math.clamp(throughput * window.timeout() * ratio, min, max);
   }
 
-  private void adapt(long now, double latency, double dropped) {
-    // Much faster than ever before: what was learned before is of no use.
-    isNew |= latency * TOLERANCE < base;
+  /** Returns the ratio of the calls that the service has accepted, but at least half. */
+  private static double backoff(LoadSample window) {
+    return Math.max(0.5, 1 - (double) window.rejections() / window.calls());
+  }
+
+  private double target(LoadSample window) {
+    return Math.min(base * TOLERANCE, base + Math.max(0, window.timeout() - base) / 4);
+  }
+
+  private void startShedding(long now, String reason) {
+    isShedding = true;
+    sample = new LoadSample();
+    reachedAt = now;
+    probedAt = now;
+    isProbing = false;
+    wasSlow = false;
+    normalWindows = 0;
+    listener.changed(PolicyEvent.Type.SHEDDING_STARTED, reason + "; the limit is " + limit);
+  }
+
+  private void lift() {
+    limit = max;
+    critical = max;
+    timeouts = 0;
+    isDraining = false;
+    queue.reset();
+    if (isShedding) {
+      isShedding = false;
+      listener.changed(PolicyEvent.Type.SHEDDING_STOPPED, "the limit is " + max);
+    }
+  }
+
+  /** Moves the limit while shedding. */
+  private void adjust(long now, LoadSample window) {
+    if (window.isRejecting()) {
+      isProbing = false;
+      critical = min;
+      lower(now, Math.min(exact, window.inFlight()) * backoff(window));
+      return;
+    }
+    if (window.isTimingOut()) {
+      isProbing = false;
+      drain(now, exact / 2);
+      return;
+    }
+    double latency = window.latency();
+    normalWindows = !isProbing && latency < usualLatency * NOISE ? normalWindows + 1 : 0;
+    if (isCalm(now, droppedAt) && (isCalm(now, reachedAt) || normalWindows >= NORMAL_WINDOWS)) {
+      lift();
+      return;
+    }
+    if (isProbing) {
+      finishProbe(now, window);
+      return;
+    }
+    critical = Math.max(limit, deadlineLimit(window.throughput(), window, CRITICAL_DEADLINE_RATIO));
     base = base == 0 ? latency : Math.min(base, latency);
-    dropsBase = Math.min(dropsBase, dropped);
-    boolean isSlow = latency > TOLERANCE * base || dropped > dropsBase + DROPS;
-    if (!isSlow) {
-      usual = (double) inFlightSum / samples;
+    boolean isSlow = latency > target(window) * NOISE && window.inFlight() <= exact * NOISE;
+    if (isSlow && wasSlow) {
+      base = latency; // Fewer calls are no faster, so the service itself has become slower.
     }
-    if (inFlightMax * 2 < exact) {
-      return; // The limit is not what decides on latency.
+    wasSlow = isSlow && !wasSlow;
+    if (now - probedAt > PROBE_INTERVAL) {
+      isProbing = true;
+      lower(now, exact * PROBE_RATIO);
+      return;
     }
-    if (isSlow || now - testedAt > TEST_SECONDS * 1_000_000_000) {
-      testedAt = now;
-      isNew = false;
-      limitBefore = exact;
-      latencyBefore = latency;
-      set(exact / 2);
+    double gradient = target(window) / latency;
+    if (gradient < 1) {
+      lower(now, Math.min(exact, Math.max(exact, window.inFlight()) * gradient));
+    } else if (wasRejected && !isCalm(now, droppedAt)) {
+      set(exact + Math.sqrt(exact) / 2); // Latency does not show the service's own limit.
     } else {
-      set(isNew ? exact * 2 : exact + Math.sqrt(exact));
+      // The calls in flight lag behind a new limit, and do not include the reserved permits.
+      double needed = window.inFlight() * gradient + ConcurrencyGate.reserved(limit);
+      set(Math.clamp(needed, exact, exact * gradient));
+      skipUntil(now + (long) latency);
     }
   }
 
-  private void finishTest(double latency, double dropped) {
-    double ratio = latency / latencyBefore;
-    // By Little's law this many calls were in flight without those that only waited.
-    set(limitBefore * Math.clamp(ratio, 0.5, 1));
-    if (ratio < STILL_WAITING) {
-      base = Math.min(base, latency);
-    } else if (ratio < STILL_CHANGING) {
-      base = latency;
-      dropsBase = dropped;
+  private void finishProbe(long now, LoadSample window) {
+    isProbing = window.latency() < base * 0.9 && limit > min;
+    base = window.latency();
+    usualLatency = Math.min(usualLatency, base);
+    probedAt = now;
+    if (isProbing) {
+      lower(now, exact * 0.5);
+    } else {
+      set(exact * target(window) / base);
+      skipUntil(now + (long) base);
     }
-    // Else the service or its queue was still changing: the next test will tell.
-    limitBefore = 0;
+  }
+
+  /**
+   * Admits the minimum until a new call gets a response, and then {@code next}. A service may keep
+   * working on calls that have timed out, and calls that queue behind those would be lost too.
+   */
+  private void drain(long now, double next) {
+    exact = next;
+    limit = min;
+    critical = min;
+    loweredAt = now;
+    isDraining = true;
+  }
+
+  /** Sets the limit, and waits until the calls in flight no longer reflect the old one. */
+  private void lower(long now, double next) {
+    set(next);
+    loweredAt = now;
+    skipUntil(now + (long) Math.min(previous.latency(), CALM / 4.0));
   }
 
   private void set(double next) {
     exact = Math.clamp(next, min, max);
     limit = (int) exact;
+    critical = Math.max(critical, limit);
   }
 }

@@ -6,70 +6,84 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call whose result comes later. While an attempt takes longer than most, another one may be made
- * beside it (hedging): the first result counts, and the others are cancelled.
+ * An asynchronous call. With hedging, a further attempt starts while the previous one is slower
+ * than most; the first success wins, and the other attempts are cancelled. Every attempt starts in
+ * the context of the thread that made the call.
  */
 final class AsyncCall<T extends @Nullable Object> {
-  private final Environment context;
+  private record Outcome<T extends @Nullable Object>(
+      @Nullable T value, @Nullable Throwable failure) {}
+
+  private final Environment environment;
   private final PolicySettings settings;
   private final Supplier<? extends CompletionStage<T>> task;
-  private final boolean idempotent;
+  private final CallTraits traits;
   private final Importance importance;
   private final long endNanos;
+  private final CallerContext caller = CallerContext.capture();
   private final CompletableFuture<T> result = new CompletableFuture<>();
+  private volatile @Nullable CompletableFuture<Integer> waiting;
 
-  /** Guards what follows. */
+  /** Guards the remaining fields. */
   private final ReentrantLock lock = new ReentrantLock();
 
   private final List<One> inFlight = new ArrayList<>();
+  private final CallRetries retries;
   private int attempts;
   private int hedges;
-  private @Nullable Throwable lastFailure;
+
+  /** The last unsuccessful outcome, which the caller gets if no further attempt is admitted. */
+  private @Nullable Outcome<T> last;
 
   /**
-   * A call that has not begun.
+   * Creates a call on the caller's thread.
    *
    * @param remainingNanos how long it may take
    */
   AsyncCall(
-      Environment context,
+      Environment environment,
       PolicySettings settings,
       Supplier<? extends CompletionStage<T>> task,
-      boolean idempotent,
+      CallTraits traits,
       Importance importance,
       long remainingNanos) {
-    this.context = context;
+    this.environment = environment;
     this.settings = settings;
     this.task = task;
-    this.idempotent = idempotent;
+    this.traits = traits;
     this.importance = importance;
-    endNanos = context.ticker().nanos() + remainingNanos;
+    long now = environment.ticker().nanos();
+    endNanos = now + remainingNanos;
+    retries = new CallRetries(environment, settings, traits.idempotent(), now, endNanos);
   }
 
-  /** Makes the first attempt. Cancelling the result cancels all attempts. */
+  /** Starts the first attempt. Cancelling the result cancels all attempts. */
   CompletableFuture<T> start() {
-    var unused = result.whenComplete((value, failure) -> cancelAll());
-    attempt();
+    var unused = result.whenComplete((value, failure) -> cleanUp(failure == null));
+    acquire();
     return result;
   }
 
-  /** An attempt under way. */
+  private void onExecutor(Runnable action) {
+    environment.executor().execute(() -> caller.run(action));
+  }
+
+  /** An attempt in flight. */
   private final class One extends Attempt {
     private final AtomicBoolean over = new AtomicBoolean();
     private volatile @Nullable CompletionStage<T> stage;
 
-    /** When another attempt may be made beside it; {@link Long#MAX_VALUE} for never. */
+    /** When to start a hedge; {@link Long#MAX_VALUE} for never. */
     private long hedgeNanos;
 
-    One(long now) {
-      super(context, settings, importance, now, endNanos);
+    One(int granted, long now) {
+      super(environment, settings, importance, granted, now, endNanos);
       long after = settings.hedging().nanos();
       hedgeNanos = mayHedge() && after > 0 ? now + after : Long.MAX_VALUE;
       if (hedgeNanos != Long.MAX_VALUE && hedgeNanos - dueNanos < 0) {
@@ -82,14 +96,14 @@ final class AsyncCall<T extends @Nullable Object> {
       if (hedgeNanos != Long.MAX_VALUE && now - hedgeNanos >= 0) {
         hedgeNanos = Long.MAX_VALUE;
         dueNanos = now;
-        context.executor().execute(AsyncCall.this::hedge);
+        onExecutor(AsyncCall.this::hedge);
       }
       super.due(now);
     }
 
     @Override
     void expire(long now) {
-      context.executor().execute(() -> end(null, timeout(now, null), true));
+      onExecutor(() -> end(null, timeout(now, null), true));
     }
 
     void run() {
@@ -100,7 +114,7 @@ final class AsyncCall<T extends @Nullable Object> {
         CompletionStage<T> begun = task.get();
         stage = begun;
         if (over.get()) {
-          cancelStage(); // It was dropped, or its time was up, before it had a stage.
+          cancelStage(); // The attempt was dropped, or expired, before it had a stage.
         }
         var unused = begun.whenComplete((value, failure) -> end(value, failure, false));
       } catch (RuntimeException | Error e) {
@@ -110,30 +124,39 @@ final class AsyncCall<T extends @Nullable Object> {
 
     private void end(@Nullable T value, @Nullable Throwable thrown, boolean isLate) {
       if (!over.compareAndSet(false, true)) {
+        HttpResponses.discard(value);
         return;
       }
-      context.watch().end(this);
-      long now = context.ticker().nanos();
+      environment.watch().end(this);
+      long now = environment.ticker().nanos();
       Throwable failure =
           thrown instanceof CompletionException && thrown.getCause() != null
               ? thrown.getCause()
               : thrown;
-      close(now, isLate, failure);
-      if (isLate) {
-        cancelStage();
-      }
-      if (failure == null) {
-        settings.hedging().record(latency(now));
-        result.complete(value);
-      } else {
-        failed(this, failure, now);
+      try {
+        Classification found = close(now, isLate, traits.rules(), value, failure);
+        if (isLate) {
+          cancelStage();
+        }
+        if (failure == null && !found.isUnavailable()) {
+          settings.hedging().record(latency(now));
+        }
+        ended(this, found, new Outcome<>(value, failure), now);
+      } catch (RuntimeException | Error e) {
+        result.completeExceptionally(e); // From a predicate or a rule of resilience4j.
       }
     }
 
-    void drop() {
+    /** Ends the attempt because another has won, or because the call was cancelled. */
+    void drop(boolean hasLost) {
       if (over.compareAndSet(false, true)) {
-        context.watch().end(this);
-        cancel();
+        environment.watch().end(this);
+        long now = environment.ticker().nanos();
+        if (hasLost) {
+          release(now);
+        } else {
+          cancel(now);
+        }
         cancelStage();
       }
     }
@@ -147,93 +170,173 @@ final class AsyncCall<T extends @Nullable Object> {
   }
 
   private boolean mayHedge() {
-    return idempotent && hedges < settings.config().hedges();
+    return traits.idempotent() && hedges < settings.config().hedges();
   }
 
-  private void attempt() {
+  /** Starts an attempt, after waiting for a permit if the call may. */
+  private void acquire() {
+    long now = environment.ticker().nanos();
+    long waitNanos = settings.waitNanos(traits, importance, endNanos - now);
+    if (waitNanos == 0) {
+      attempt(ConcurrencyGate.REFUSED);
+      return;
+    }
+    CompletableFuture<Integer> permit = settings.gate().enqueue(importance, now);
+    if (permit.isDone()) {
+      waited(permit.join());
+      return;
+    }
+    waiting = permit;
+    Duration longest = Duration.ofNanos(waitNanos);
+    var timer = environment.timers().after(longest, () -> permit.complete(ConcurrencyGate.REFUSED));
+    var unused =
+        permit.thenAccept(
+            granted -> {
+              timer.cancel();
+              onExecutor(() -> waited(granted));
+            });
+    if (result.isDone()) {
+      permit.complete(ConcurrencyGate.REFUSED);
+    }
+  }
+
+  private void waited(int granted) {
+    if (granted != ConcurrencyGate.REFUSED) {
+      attempt(granted);
+    } else if (!result.isDone()) {
+      refused(environment.refuse(CallRefusedException.Reason.TOO_MANY_CALLS));
+    }
+  }
+
+  private void attempt(int granted) {
     One next = null;
-    Throwable end = null;
+    CallRefusedException rejection = null;
     lock.lock();
     try {
+      long now = environment.ticker().nanos();
       if (!result.isDone()) {
-        next = new One(context.ticker().nanos());
+        next = new One(granted, now);
         if (attempts++ == 0) {
           settings.budget().called();
         }
-        // Before others can end it.
-        context.watch().begin(next);
+        // Watched before another thread can end it.
+        environment.watch().begin(next);
         inFlight.add(next);
+        replaceLast(null);
+      } else if (granted != ConcurrencyGate.REFUSED) {
+        settings.gate().cancel(now);
       }
-    } catch (CallRefusedException refused) {
-      // What the service has answered says more than that it is not asked again.
-      // A rejected hedge leaves the result to the attempt in flight: the call was sent.
-      end = attempts == 0 ? refused : lastFailure;
+    } catch (CallRefusedException e) {
+      rejection = e;
     } finally {
       lock.unlock();
     }
     if (next != null) {
       next.run();
-    } else if (end != null && isAlone()) {
-      result.completeExceptionally(end);
+    } else if (rejection != null) {
+      refused(rejection);
     }
   }
 
-  /** Makes an attempt beside those that are under way, if the budget has one. */
+  /** Once the call has been sent, its caller gets an outcome of that, never the rejection. */
+  private void refused(CallRefusedException rejection) {
+    Outcome<T> outcome;
+    lock.lock();
+    try {
+      if (attempts == 0) {
+        outcome = new Outcome<>(null, rejection);
+      } else {
+        settings.budget().refund();
+        outcome = inFlight.isEmpty() ? takeLast() : null;
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (outcome != null) {
+      complete(outcome);
+    }
+  }
+
+  /** Starts an attempt beside those in flight, if the retry budget allows it. */
   private void hedge() {
     lock.lock();
     try {
-      if (!mayHedge() || result.isDone() || !settings.budget().tryRetry(context.ticker().nanos())) {
+      long now = environment.ticker().nanos();
+      if (!mayHedge()
+          || result.isDone()
+          || inFlight.isEmpty()
+          || retries.isDelayed(now)
+          || !settings.budget().tryRetry(now)) {
         return;
       }
       hedges++;
-      context.retried();
+      environment.retried();
     } finally {
       lock.unlock();
     }
-    attempt();
+    attempt(ConcurrencyGate.REFUSED);
   }
 
-  private void failed(One attempt, Throwable failure, long now) {
-    long pause;
+  private void ended(One attempt, Classification found, Outcome<T> outcome, long now) {
+    long backoff;
     lock.lock();
     try {
       inFlight.remove(attempt);
-      lastFailure = failure;
-      if (!inFlight.isEmpty() || result.isDone()) {
-        return; // Another one may still succeed.
+      boolean isUnsuccessful = outcome.failure != null || found.isUnavailable();
+      if (result.isDone() || (isUnsuccessful && !inFlight.isEmpty())) {
+        retries.notePushback(found, outcome.failure, now);
+        HttpResponses.discard(outcome.value);
+        return; // Another attempt may still succeed.
       }
-      long seed = ThreadLocalRandom.current().nextLong();
-      pause = settings.pauseAfter(context, attempts, failure, idempotent, now, endNanos, seed);
+      backoff = retries.backoff(attempts, found, outcome.value, outcome.failure, now);
+      if (backoff != CallRetries.NONE) {
+        replaceLast(outcome);
+      }
     } finally {
       lock.unlock();
     }
-    if (pause == PolicySettings.NONE) {
-      result.completeExceptionally(failure);
+    if (backoff == CallRetries.NONE) {
+      complete(outcome);
     } else {
-      context
-          .timers()
-          .after(Duration.ofNanos(pause), () -> context.executor().execute(this::attempt));
+      environment.timers().after(Duration.ofNanos(backoff), () -> onExecutor(this::acquire));
     }
   }
 
-  private boolean isAlone() {
-    lock.lock();
-    try {
-      return inFlight.isEmpty();
-    } finally {
-      lock.unlock();
+  private @Nullable Outcome<T> takeLast() {
+    Outcome<T> taken = last;
+    last = null;
+    return taken;
+  }
+
+  private void replaceLast(@Nullable Outcome<T> next) {
+    if (last != null) {
+      HttpResponses.discard(last.value);
+    }
+    last = next;
+  }
+
+  private void complete(Outcome<T> outcome) {
+    if (outcome.failure != null) {
+      result.completeExceptionally(outcome.failure);
+    } else if (!result.complete(outcome.value)) {
+      HttpResponses.discard(outcome.value);
     }
   }
 
-  private void cancelAll() {
+  private void cleanUp(boolean hasWinner) {
     List<One> rest;
     lock.lock();
     try {
       rest = List.copyOf(inFlight);
       inFlight.clear();
+      replaceLast(null);
     } finally {
       lock.unlock();
     }
-    rest.forEach(One::drop);
+    rest.forEach(each -> each.drop(hasWinner));
+    CompletableFuture<Integer> permit = waiting;
+    if (permit != null) {
+      permit.complete(ConcurrencyGate.REFUSED);
+    }
   }
 }

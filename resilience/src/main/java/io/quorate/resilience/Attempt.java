@@ -1,13 +1,15 @@
 package io.quorate.resilience;
 
+import io.quorate.resilience.Classification.Kind;
+import io.quorate.resilience.ConcurrencyLimit.Signal;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of a call. It is admitted when it is made, and has to give back what it holds in one
- * way or the other: by {@link #close} or by {@link #cancel}.
+ * One attempt of a call. It holds a permit of the circuit breaker and one of the concurrency limit
+ * until either {@link #close} or {@link #cancel} is called.
  */
 abstract class Attempt extends CallWatch.Watched {
   private static final VarHandle COUNTED;
@@ -20,39 +22,46 @@ abstract class Attempt extends CallWatch.Watched {
     }
   }
 
-  private final Environment context;
+  private final Environment environment;
   private final PolicySettings settings;
   private final long entered;
-  private final int place;
+  private final int permit;
   private final long begunNanos;
   private final long slowNanos;
   private final long endNanos;
 
-  /** Whether the breaker knows of it. */
+  /** Whether the breaker has received the result. */
   private volatile boolean counted;
 
   /**
    * Enters the circuit breaker and the concurrency limit.
    *
-   * @param endNanos when the whole call has to end
-   * @throws CallRefusedException one of them refuses it
+   * @param granted a permit that the call has waited for, or {@link ConcurrencyGate#REFUSED}
+   * @param endNanos the deadline of the whole call
+   * @throws CallRefusedException if either rejects the attempt
    */
   Attempt(
-      Environment context,
+      Environment environment,
       PolicySettings settings,
       Importance importance,
+      int granted,
       long now,
       long endNanos) {
-    this.context = context;
+    this.environment = environment;
     this.settings = settings;
+    ConcurrencyGate gate = settings.gate();
     entered = settings.breaker().tryEnter(now);
     if (entered == Breaker.REFUSED) {
-      throw context.refuse(CallRefusedException.Reason.BREAKER_OPEN);
+      if (granted != ConcurrencyGate.REFUSED) {
+        gate.cancel(now);
+      }
+      gate.bypassed(now);
+      throw environment.refuse(CallRefusedException.Reason.BREAKER_OPEN);
     }
-    place = settings.gate().tryEnter(importance, now);
-    if (place == ConcurrencyGate.REFUSED) {
+    permit = granted == ConcurrencyGate.REFUSED ? gate.tryEnter(importance, now) : granted;
+    if (permit == ConcurrencyGate.REFUSED) {
       settings.breaker().cancel(entered);
-      throw context.refuse(CallRefusedException.Reason.TOO_MANY_CALLS);
+      throw environment.refuse(CallRefusedException.Reason.TOO_MANY_CALLS);
     }
     begunNanos = now;
     long own = now + settings.attemptNanos();
@@ -67,7 +76,7 @@ abstract class Attempt extends CallWatch.Watched {
     if (now - endNanos >= 0) {
       expire(now);
     } else if (now - slowNanos >= 0) {
-      // Counted now: a call that hangs must not keep the breaker closed.
+      // Counted now, because a call that hangs must not keep the breaker closed.
       count(now, null);
       dueNanos = endNanos;
     } else {
@@ -75,8 +84,91 @@ abstract class Attempt extends CallWatch.Watched {
     }
   }
 
-  /** Its time is up. On the timers' thread; must be quick. */
+  /** Ends the attempt on its timeout. Runs on the timer thread, and must be quick. */
   abstract void expire(long now);
+
+  /**
+   * Records the outcome.
+   *
+   * @param isLate whether the attempt has expired, even if it still returned a result
+   * @param failure null if it returned {@code result}
+   */
+  Classification close(
+      long now,
+      boolean isLate,
+      ClassificationRules rules,
+      @Nullable Object result,
+      @Nullable Throwable failure) {
+    Classification found =
+        failure == null ? rules.ofResult(result) : rules.ofException(failure, settings.retryOn());
+    if (found.kind() == Kind.IGNORED) {
+      if (failure != null && Failures.isCancellation(failure)) {
+        cancel(now);
+      } else {
+        release(now);
+      }
+      return found;
+    }
+    long latency = now - begunNanos;
+    if (found == Classification.TIMEOUT && failure != null) {
+      timedOut(now, failure);
+    } else {
+      if (!found.isUnavailable()) {
+        settings.responses().responded(now, latency, endNanos - begunNanos);
+      }
+      boolean isTooSlow = isLate && latency >= settings.attemptNanos();
+      leave(
+          now,
+          found.kind() == Kind.OVERLOAD
+              ? Signal.REJECTION
+              : isTooSlow ? Signal.TIMEOUT : Signal.RESPONSE);
+      count(now, settings.breaker().window().toRecord(found, result, failure));
+    }
+    environment.ended(
+        latency,
+        failure == null && found.isUnavailable()
+            ? new FailedResultException(result, found)
+            : failure);
+    return found;
+  }
+
+  private void timedOut(long now, Throwable failure) {
+    ResponseTimes responses = settings.responses();
+    if (!responses.timedOut(now, now - begunNanos, settings.attemptNanos(), permit)) {
+      release(now);
+      return;
+    }
+    leave(now, Signal.TIMEOUT);
+    // A service that still responds is overloaded, not down, and the limit has already reacted. An
+    // open breaker would also reject the calls that the service can serve.
+    if (settings.gate().isExcess(permit) && responses.wasRespondingAt(begunNanos)) {
+      uncount();
+    } else {
+      count(now, failure);
+    }
+  }
+
+  /**
+   * Ends an attempt whose caller no longer waits. Just before the deadline that is a timeout: the
+   * deadline of a remote caller expires a little earlier than its copy in this process.
+   */
+  void cancel(long now) {
+    if (endNanos - now < (endNanos - begunNanos) / 10) {
+      timedOut(now, timeout(now, null));
+    } else {
+      release(now);
+    }
+  }
+
+  /** Returns both permits without recording anything. */
+  void release(long now) {
+    settings.gate().cancel(now);
+    uncount();
+  }
+
+  private void leave(long now, Signal signal) {
+    settings.gate().leave(permit, now, now - begunNanos, endNanos - begunNanos, signal);
+  }
 
   private void count(long now, @Nullable Throwable failure) {
     if (COUNTED.compareAndSet(this, false, true)) {
@@ -84,34 +176,16 @@ abstract class Attempt extends CallWatch.Watched {
     }
   }
 
-  /**
-   * It has ended.
-   *
-   * @param isLate whether its time was up
-   * @param failure null if it succeeded
-   */
-  void close(long now, boolean isLate, @Nullable Throwable failure) {
-    if (failure != null && Failures.isWithoutAnswer(failure)) {
-      cancel();
-      return;
-    }
-    boolean isDropped = isLate || (failure != null && Failures.isOverload(failure));
-    settings.gate().leave(place, now, now - begunNanos, isDropped);
-    count(now, failure);
-    context.ended(now - begunNanos, failure);
-  }
-
-  /** What the caller gets to see when its time was up. */
-  CallTimeoutException timeout(long now, @Nullable Throwable cause) {
-    return new CallTimeoutException(context.policy(), Duration.ofNanos(now - begunNanos), cause);
-  }
-
-  /** Nobody waits for it any more. It says nothing about the service. */
-  void cancel() {
-    settings.gate().cancel();
+  private void uncount() {
     if (COUNTED.compareAndSet(this, false, true)) {
       settings.breaker().cancel(entered);
     }
+  }
+
+  /** Returns the exception for the caller of an expired attempt. */
+  CallTimeoutException timeout(long now, @Nullable Throwable cause) {
+    return new CallTimeoutException(
+        environment.policy(), Duration.ofNanos(now - begunNanos), cause);
   }
 
   long latency(long now) {

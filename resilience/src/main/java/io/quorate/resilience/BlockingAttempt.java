@@ -2,34 +2,35 @@ package io.quorate.resilience;
 
 import java.time.Duration;
 
-/** An attempt that runs on its caller's thread, which is interrupted when time is up. */
+/** An attempt that runs on the caller's thread, and interrupts it on a timeout. */
 final class BlockingAttempt extends Attempt {
   /**
-   * After so long the thread is interrupted again: a policy within the call, whose time was up too,
-   * may have taken the interrupt for its own.
+   * The interrupt is repeated at this interval: a nested policy that timed out at the same moment
+   * may have consumed it.
    */
-  private static final long AGAIN_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long REPEAT_NANOS = Duration.ofMillis(50).toNanos();
 
   private final Interruption interruption = new Interruption();
 
-  /** An attempt of this thread; see {@link Attempt}. */
+  /** Begins an attempt on this thread; see {@link Attempt}. */
   BlockingAttempt(
-      Environment context,
+      Environment environment,
       PolicySettings settings,
       Importance importance,
+      int granted,
       long now,
       long endNanos) {
-    super(context, settings, importance, now, endNanos);
+    super(environment, settings, importance, granted, now, endNanos);
   }
 
   @Override
   void expire(long now) {
     if (interruption.interrupt()) {
-      dueNanos = now + AGAIN_NANOS;
+      dueNanos = now + REPEAT_NANOS;
     }
   }
 
-  /** Ends it; returns whether its time was up. */
+  /** Stops the interrupts, and returns whether the attempt had expired. */
   boolean end() {
     return interruption.end();
   }

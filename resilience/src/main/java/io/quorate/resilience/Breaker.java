@@ -8,26 +8,26 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A circuit breaker. The window of results, its thresholds and its metrics are resilience4j's; when
- * to try again is decided here, by a monotonic clock:
+ * A circuit breaker. resilience4j provides the sliding window, its thresholds and its metrics. When
+ * to probe the service again is decided here, by a monotonic clock:
  *
  * <pre>
- *           too many failures            a pause has passed
+ *           too many failures           the backoff has passed
  *   closed ───────────────────▶ open ─────────────────────▶ half-open
  *     ▲                          ▲                           │  │
- *     │                          └──── a call has failed ────┘  │
- *     └───────────── as many calls as allowed have succeeded ───┘
+ *     │                          └────── a probe failed ─────┘  │
+ *     └────────────────── all probes succeeded ─────────────────┘
  * </pre>
  *
- * <p>Each state has a number, and a call carries that of the state in which it began: the result of
- * a call from an earlier state is ignored. While half-open, calls that do not end are replaced by
- * others after {@code lease}. Pauses are random, so that many processes do not try together.
+ * <p>States are numbered, and a call carries the number of the state in which it began, so that a
+ * late result from an earlier state is ignored. Probes that do not end are replaced after a lease.
+ * The backoff has jitter, so that many processes do not probe together.
  */
 final class Breaker {
-  /** What {@link #tryEnter} returns for a call that is refused. */
+  /** Returned by {@link #tryEnter} for a rejected call. */
   static final long REFUSED = -1;
 
-  /** After so long a call that was let through to try does not keep others from it. */
+  /** The shortest time for which a probe that has not ended keeps others from being sent. */
   private static final Duration LEASE_MIN = Duration.ofSeconds(1);
 
   private sealed interface State {
@@ -59,16 +59,21 @@ final class Breaker {
   private final int probes;
   private final long leaseNanos;
   private final long seed;
+  private final StateListener listener;
   private final AtomicReference<State> state = new AtomicReference<>(new State.Closed(0, false));
 
   /**
-   * A closed one, as a policy says.
+   * Creates a closed breaker.
    *
-   * @param name of what it protects
-   * @param shared its window; null for one of its own
-   * @param seed for the pauses
+   * @param shared provides the window; null for one of its own
+   * @param seed for the jitter
    */
-  static Breaker of(String name, PolicyConfig config, @Nullable CircuitBreaker shared, long seed) {
+  static Breaker of(
+      String name,
+      PolicyConfig config,
+      @Nullable CircuitBreaker shared,
+      long seed,
+      StateListener listener) {
     Duration lease =
         config.attemptTimeout().compareTo(LEASE_MIN) < 0 ? LEASE_MIN : config.attemptTimeout();
     return new Breaker(
@@ -76,35 +81,38 @@ final class Breaker {
         Retry.exponential(config.openFirst(), config.openMax()),
         config.probes(),
         lease.toNanos(),
-        seed);
+        seed,
+        listener);
   }
 
   private static CircuitBreaker window(String name, PolicyConfig config) {
     return CircuitBreaker.of(
         name,
         CircuitBreakerConfig.custom()
-            .slidingWindow(
-                config.window(),
-                config.windowMin(),
-                CircuitBreakerConfig.SlidingWindowType.COUNT_BASED)
+            .slidingWindowType(CircuitBreakerConfig.SlidingWindowType.COUNT_BASED)
+            .slidingWindowSize(config.window())
+            .minimumNumberOfCalls(config.windowMin())
             .failureRateThreshold((float) (config.failureRate() * 100))
             .slowCallRateThreshold((float) (config.slowRate() * 100))
             .slowCallDurationThreshold(config.slowAfter())
-            .ignoreException(Failures::isWithoutAnswer)
-            .recordException(Failures::isOfService)
             .build());
   }
 
   /**
-   * A closed one.
+   * Creates a closed breaker.
    *
-   * @param results maybe also seen by others that use resilience4j: if their breaker is opened or
-   *     closed, this one follows
-   * @param pauses between attempts to close it
-   * @param probes how many calls have to succeed for that
-   * @param seed for the pauses
+   * @param results if other code opens or closes its breaker, this one follows
+   * @param pauses the backoff between rounds of probes
+   * @param probes how many calls must succeed to close the breaker
    */
-  Breaker(ResultWindow results, Retry pauses, int probes, long leaseNanos, long seed) {
+  Breaker(
+      ResultWindow results,
+      Retry pauses,
+      int probes,
+      long leaseNanos,
+      long seed,
+      StateListener listener) {
+    this.listener = listener;
     this.results = results;
     this.window = results.breaker();
     this.pauses = pauses;
@@ -114,7 +122,7 @@ final class Breaker {
   }
 
   /**
-   * Admits a call, or not.
+   * Admits or rejects a call.
    *
    * @return the number of the state, for {@link #ended}; or {@link #REFUSED}
    */
@@ -136,7 +144,9 @@ final class Breaker {
         }
         case State.Open open -> {
           if (isShut) {
-            state.compareAndSet(open, new State.Closed(open.number + 1, false));
+            if (state.compareAndSet(open, new State.Closed(open.number + 1, false))) {
+              listener.changed(PolicyEvent.Type.BREAKER_CLOSED, "closed through resilience4j");
+            }
           } else if (now - open.untilNanos < 0) {
             return REFUSED;
           } else {
@@ -161,17 +171,27 @@ final class Breaker {
   private boolean open(State from, int times, long now) {
     long number = from.number() + 1;
     long pause = pauses.pauseAfter(times, seed + number).toNanos();
-    return state.compareAndSet(from, new State.Open(number, times, now, now + pause));
+    if (!state.compareAndSet(from, new State.Open(number, times, now, now + pause))) {
+      return false;
+    }
+    listener.changed(
+        PolicyEvent.Type.BREAKER_OPENED,
+        "%s; tries again in %.1f s"
+            .formatted(times == 1 ? failureRates() : "a probe failed", pause / 1e9));
+    return true;
   }
 
   private void probe(State from, int times, long now) {
-    state.compareAndSet(from, new State.HalfOpen(from.number() + 1, times, now, probes, probes));
+    State next = new State.HalfOpen(from.number() + 1, times, now, probes, probes);
+    if (state.compareAndSet(from, next) && from instanceof State.Open) {
+      listener.changed(PolicyEvent.Type.BREAKER_HALF_OPENED, probes + " calls have to succeed");
+    }
   }
 
   /**
-   * A call has ended.
+   * Records the end of a call.
    *
-   * @param entered what {@link #tryEnter} returned
+   * @param entered the result of {@link #tryEnter}
    * @param failure null if it succeeded
    */
   void ended(long entered, long now, long latencyNanos, @Nullable Throwable failure) {
@@ -200,12 +220,10 @@ final class Breaker {
   /** Returns false if another thread has changed the state meanwhile. */
   private boolean probed(
       State.HalfOpen half, long now, long latencyNanos, @Nullable Throwable failure) {
-    CircuitBreakerConfig config = window.getCircuitBreakerConfig();
-    if (failure != null && config.getIgnoreExceptionPredicate().test(failure)) {
+    if (failure != null && results.isIgnored(failure)) {
       return state.compareAndSet(half, half.free(1));
     }
-    if ((failure != null && config.getRecordExceptionPredicate().test(failure))
-        || latencyNanos > config.getSlowCallDurationThreshold().toNanos()) {
+    if ((failure != null && results.isFailure(failure)) || results.isSlow(latencyNanos)) {
       return open(half, half.times + 1, now);
     }
     if (half.missing > 1) {
@@ -215,12 +233,13 @@ final class Breaker {
     if (!state.compareAndSet(half, closed)) {
       return false;
     }
+    listener.changed(PolicyEvent.Type.BREAKER_CLOSED, probes + " calls have succeeded");
     results.clear();
     state.compareAndSet(closed, new State.Closed(closed.number, false));
     return true;
   }
 
-  /** A call that was admitted was not made. */
+  /** Records that an admitted call produced no evidence. */
   void cancel(long entered) {
     while (state.get() instanceof State.HalfOpen half
         && half.number == entered
@@ -233,18 +252,28 @@ final class Breaker {
     return state.get() instanceof State.Closed;
   }
 
-  /** What it does now, in words. */
-  String describe(long now) {
+  ResultWindow window() {
+    return results;
+  }
+
+  private String failureRates() {
     CircuitBreaker.Metrics metrics = window.getMetrics();
+    return "%.0f %% of the last %d calls failed, %.0f %% were slow"
+        .formatted(
+            Math.max(0, metrics.getFailureRate()),
+            metrics.getNumberOfBufferedCalls(),
+            Math.max(0, metrics.getSlowCallRate()));
+  }
+
+  /** Describes the state for people. */
+  String describe(long now) {
     return switch (state.get()) {
       case State.Closed closed -> "closed";
       case State.Open open ->
-          "open for %.1f s: %.0f %% of the last %d calls failed, %.0f %% were slow; tries again in %.1f s"
+          "open for %.1f s: %s; tries again in %.1f s"
               .formatted(
                   (now - open.sinceNanos) / 1e9,
-                  Math.max(0, metrics.getFailureRate()),
-                  metrics.getNumberOfBufferedCalls(),
-                  Math.max(0, metrics.getSlowCallRate()),
+                  failureRates(),
                   Math.max(0, open.untilNanos - now) / 1e9);
       case State.HalfOpen half ->
           "half-open: %d more calls have to succeed".formatted(half.missing);

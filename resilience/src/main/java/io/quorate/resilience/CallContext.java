@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a call takes over from the one that is being handled: its importance, and the time until
- * which somebody waits for the answer. gRPC keeps both in its {@link Context}.
+ * The priority and the deadline that a call inherits from the gRPC request being handled, and their
+ * headers.
  */
 final class CallContext {
   static final Context.Key<Importance> IMPORTANCE = Context.key("quorate-importance");
@@ -17,13 +17,17 @@ final class CallContext {
   private static final Metadata.Key<String> HEADER =
       Metadata.Key.of("quorate-importance", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final Metadata.Key<String> TIMEOUT =
+      Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** The units of that header, in the order of {@link TimeUnit}. */
+  private static final String UNITS = "numSMH";
+
+  static final long NO_TIMEOUT = Long.MAX_VALUE;
+
   private CallContext() {}
 
-  /**
-   * The importance of a call.
-   *
-   * @param own what was said about the call itself, if anything
-   */
+  /** Returns the priority of a call: its own if it has one, otherwise the inherited one. */
   static Importance importance(@Nullable Importance own) {
     if (own != null) {
       return own;
@@ -32,7 +36,7 @@ final class CallContext {
     return handled == null ? Importance.NORMAL : handled;
   }
 
-  /** Tells a service how much a call matters. */
+  /** Writes the priority header. */
   static void write(Importance importance, Metadata headers) {
     headers.discardAll(HEADER);
     if (importance != Importance.NORMAL) {
@@ -40,7 +44,7 @@ final class CallContext {
     }
   }
 
-  /** What the caller has said; values that are not known mean nothing. */
+  /** Reads the priority header; an unknown value is ignored. */
   static Importance read(Metadata headers) {
     String value = headers.get(HEADER);
     if (value != null) {
@@ -53,11 +57,26 @@ final class CallContext {
     return Importance.NORMAL;
   }
 
+  /** Returns the timeout that the client has sent, or {@link #NO_TIMEOUT}. */
+  static long timeoutNanos(Metadata headers) {
+    String value = headers.get(TIMEOUT);
+    int unit =
+        value == null || value.isEmpty() ? -1 : UNITS.indexOf(value.charAt(value.length() - 1));
+    if (value == null || unit < 0) {
+      return NO_TIMEOUT;
+    }
+    try {
+      return TimeUnit.values()[unit].toNanos(Long.parseLong(value, 0, value.length() - 1, 10));
+    } catch (NumberFormatException malformed) {
+      return NO_TIMEOUT; // gRPC rejects the call.
+    }
+  }
+
   /**
-   * For how long a call may last; not positive if nobody waits for the answer any more.
+   * Returns how long a call may take; not positive if a deadline has passed.
    *
-   * @param nanos of itself
-   * @param own another limit; null for none
+   * @param nanos the policy's timeout
+   * @param own the call's own deadline; null if it has none
    */
   static long remaining(long nanos, @Nullable Deadline own) {
     Deadline handled = Context.current().getDeadline();

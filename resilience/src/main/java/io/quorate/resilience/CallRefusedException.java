@@ -3,24 +3,24 @@ package io.quorate.resilience;
 import io.quorate.core.tx.NotSent;
 
 /**
- * A policy did not make a call. The service was not asked, and nothing has happened there. Has no
- * stack trace: under overload there are many. A saga step or TCC participant that throws it is
- * called again without using up an attempt.
+ * Thrown when a policy rejects a call without sending it. It has no stack trace, because there are
+ * many under overload. A saga step or TCC participant that throws it is called again without using
+ * up an attempt.
  */
 public final class CallRefusedException extends RuntimeException implements NotSent {
   private static final long serialVersionUID = 1;
 
-  /** Why. */
+  /** The reason for a rejection. */
   public enum Reason {
-    /** Too many calls have failed or were slow. */
+    /** The circuit breaker is open: too many calls have failed or were slow. */
     BREAKER_OPEN,
-    /** As many calls are in flight as the service can handle. */
+    /** The concurrency limit is reached. */
     TOO_MANY_CALLS,
-    /** The call that is being handled has run out of time: nobody waits for the answer. */
+    /** The caller's deadline has already passed. */
     TOO_LATE
   }
 
-  /** Why. */
+  /** The reason for the rejection. */
   private final Reason reason;
 
   CallRefusedException(String policy, Reason reason) {
@@ -28,7 +28,7 @@ public final class CallRefusedException extends RuntimeException implements NotS
         switch (reason) {
           case BREAKER_OPEN -> policy + ": the circuit breaker is open; see the policy's status";
           case TOO_MANY_CALLS -> policy + ": too many calls are in flight";
-          case TOO_LATE -> policy + ": nobody waits for the answer any more";
+          case TOO_LATE -> policy + ": the caller's deadline has passed";
         },
         null,
         false,
@@ -36,7 +36,7 @@ public final class CallRefusedException extends RuntimeException implements NotS
     this.reason = reason;
   }
 
-  /** Why. */
+  /** Returns the reason for the rejection. */
   public Reason reason() {
     return reason;
   }

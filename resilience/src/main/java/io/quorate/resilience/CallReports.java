@@ -2,27 +2,30 @@ package io.quorate.resilience;
 
 import org.jspecify.annotations.Nullable;
 
-/** Hears what becomes of the calls of a policy, for metrics. Any thread. */
+/** Records the metrics of a policy. Thread-safe. */
 interface CallReports {
 
   /**
-   * An attempt has ended.
+   * Records an attempt that has ended.
    *
    * @param failure null if it succeeded
    */
   void ended(long latencyNanos, @Nullable Throwable failure);
 
-  /** A call was not made. */
+  /** Counts a rejected call. */
   void refused(CallRefusedException.Reason reason);
 
-  /** An attempt is made after another one, or beside it. */
+  /** Counts a retry or a hedge. */
   void retried();
 
-  /** It is not told anything any more. */
+  /** Unregisters the metrics. */
   void close();
 
-  /** How a failure is called in metrics: few different names, whatever happens. */
+  /** Returns the {@code error.type} of a failure, which has a low cardinality. */
   static String name(Throwable failure) {
+    if (failure instanceof FailedResultException failed && failed.httpStatus() != 0) {
+      return Integer.toString(failed.httpStatus());
+    }
     var status = Failures.status(failure);
     return status == null ? failure.getClass().getName() : status.getCode().name();
   }

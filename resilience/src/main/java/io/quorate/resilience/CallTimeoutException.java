@@ -3,7 +3,7 @@ package io.quorate.resilience;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A call took longer than its policy allows. Whether the service has handled it is not known. */
+/** Thrown when a call times out. The service may or may not have processed it. */
 public final class CallTimeoutException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -1,49 +1,70 @@
 package io.quorate.resilience;
 
+import io.quorate.resilience.ConcurrencyLimit.Signal;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Admits calls up to a limit. While there are calls of more importance, a part of the limit is kept
- * for them: they find room although less important ones would take all.
+ * Hands out permits up to a concurrency limit. While calls of a higher priority keep arriving, part
+ * of the limit is reserved for them. Thread-safe.
  */
 final class ConcurrencyGate {
-  /** What {@link #tryEnter} returns for a call that is refused. */
+  /** Returned instead of a permit when a call is rejected. */
   static final int REFUSED = 0;
 
-  /** For how long room is kept after a call of more importance. */
-  private static final long KEPT_NANOS = Duration.ofSeconds(10).toNanos();
+  /** How long permits stay reserved after a call of a higher priority. */
+  private static final long RESERVED_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** How often the time of such a call is written at most. */
+  /** The time of such a call is written at most this often, to avoid contention. */
   private static final long NOTED_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** A fifth of the limit is kept, and at least so many calls, but no more than half. */
-  private static final int KEPT_MIN = 4;
+  /** A fifth of the limit is reserved, and at least this many permits, but never more than half. */
+  private static final int RESERVED_MIN = 4;
 
   private final ConcurrencyLimit limit;
   private final AtomicInteger inFlight = new AtomicInteger();
+  private final PermitQueue waiting = new PermitQueue(this::tryEnter, inFlight::decrementAndGet);
   private volatile long criticalAt;
   private volatile long normalAt;
 
-  ConcurrencyGate(ConcurrencyLimit limit, long nowNanos) {
-    this.limit = limit;
-    criticalAt = nowNanos - KEPT_NANOS;
-    normalAt = nowNanos - KEPT_NANOS;
+  /**
+   * Creates a gate with an adaptive limit, or with a fixed one if {@code min} equals {@code max}.
+   */
+  ConcurrencyGate(int min, int max, StateListener listener, long now) {
+    limit =
+        min == max
+            ? new ConcurrencyLimit.Fixed(max)
+            : new AdaptiveLimit(min, max, inFlight::get, listener);
+    criticalAt = now - RESERVED_NANOS;
+    normalAt = now - RESERVED_NANOS;
   }
 
   /**
-   * Admits a call, or not.
+   * Takes a permit if one is free.
    *
-   * @return how many calls are in flight with it, for {@link #leave}; or {@link #REFUSED}
+   * @return the number of calls in flight including this one, or {@link #REFUSED}
    */
-  int tryEnter(Importance importance, long nowNanos) {
-    int room = room(importance, nowNanos);
-    for (int now = inFlight.get(); now < room; now = inFlight.get()) {
-      if (inFlight.compareAndSet(now, now + 1)) {
-        return now + 1;
+  int tryEnter(Importance importance, long now) {
+    do {
+      int room = room(importance, now);
+      for (int taken = inFlight.get(); taken < room; taken = inFlight.get()) {
+        if (inFlight.compareAndSet(taken, taken + 1)) {
+          return taken + 1;
+        }
       }
-    }
+    } while (limit.reached(now));
     return REFUSED;
+  }
+
+  /** Queues for a permit; see {@link PermitQueue#add}. */
+  CompletableFuture<Integer> enqueue(Importance importance, long now) {
+    return waiting.add(importance, now);
+  }
+
+  /** Returns how much of a limit is reserved for a higher priority. */
+  static int reserved(int limit) {
+    return Math.min(limit / 2, Math.max(RESERVED_MIN, limit / 5));
   }
 
   private int room(Importance importance, long now) {
@@ -51,34 +72,46 @@ final class ConcurrencyGate {
       if (now - criticalAt > NOTED_NANOS) {
         criticalAt = now;
       }
-      return limit.unmeasured();
+      return limit.critical();
     }
     int all = limit.current();
-    int kept = Math.min(all / 2, Math.max(KEPT_MIN, all / 5));
-    int room = now - criticalAt < KEPT_NANOS ? all - kept : all;
+    int reserved = reserved(all);
+    int room = now - criticalAt < RESERVED_NANOS ? all - reserved : all;
     if (importance == Importance.NORMAL) {
       if (now - normalAt > NOTED_NANOS) {
         normalAt = now;
       }
       return room;
     }
-    return now - normalAt < KEPT_NANOS ? Math.max(1, room - kept) : room;
+    return now - normalAt < RESERVED_NANOS ? Math.max(1, room - reserved) : room;
   }
 
-  /**
-   * A call that was admitted has ended.
-   *
-   * @param entered what {@link #tryEnter} returned
-   * @param dropped whether it timed out, or the service rejected it
-   */
-  void leave(int entered, long nowNanos, long latencyNanos, boolean dropped) {
-    inFlight.decrementAndGet();
-    limit.ended(nowNanos, latencyNanos, entered, dropped);
+  /** Returns the permit of a call that has ended; see {@link ConcurrencyLimit#ended}. */
+  void leave(int permit, long now, long latencyNanos, long timeoutNanos, Signal signal) {
+    limit.ended(now, latencyNanos, timeoutNanos, permit, signal);
+    cancel(now);
   }
 
-  /** A call that was admitted was not made. */
-  void cancel() {
+  /** Returns the permit of a call whose end is no evidence about the service. */
+  void cancel(long now) {
     inFlight.decrementAndGet();
+    waiting.admit(now);
+  }
+
+  /** Keeps a lowered limit in force while the circuit breaker holds calls back. */
+  void bypassed(long now) {
+    if (limit.isShedding()) {
+      limit.reached(now);
+    }
+  }
+
+  /** See {@link ConcurrencyLimit#isExcess}. */
+  boolean isExcess(int permit) {
+    return limit.isExcess(permit);
+  }
+
+  boolean isShedding() {
+    return limit.isShedding();
   }
 
   int inFlight() {

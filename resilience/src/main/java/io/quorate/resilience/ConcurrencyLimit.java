@@ -1,43 +1,57 @@
 package io.quorate.resilience;
 
-import io.quorate.core.time.Ticker;
-
-/** How many calls may be in flight at a time. Any thread. */
+/** The number of calls that may be in flight. Thread-safe. */
 interface ConcurrencyLimit {
 
-  /** Where measuring begins. */
-  int INITIAL = 20;
+  /** How a call ended, as far as the load on the service is concerned. */
+  enum Signal {
+    /** The service responded, successfully or not. */
+    RESPONSE,
+    /** The call timed out. */
+    TIMEOUT,
+    /** The service rejected the call because it is overloaded. */
+    REJECTION
+  }
 
-  /** A limit that does not change. */
+  /** A limit that never changes. */
   record Fixed(int current) implements ConcurrencyLimit {
     @Override
-    public void ended(long nowNanos, long latencyNanos, int inFlight, boolean dropped) {}
+    public void ended(
+        long now, long latencyNanos, long timeoutNanos, int inFlight, Signal signal) {}
   }
 
-  /**
-   * A limit that is found by measuring; a fixed one if {@code min} and {@code max} are the same.
-   */
-  static ConcurrencyLimit of(int min, int max, Ticker ticker) {
-    return min == max
-        ? new Fixed(max)
-        : new AdaptiveLimit(Math.clamp(INITIAL, min, max), min, max, ticker);
-  }
-
-  /** The limit now. */
+  /** Returns the current limit. */
   int current();
 
-  /** The limit for calls that must not be refused just because something is being measured. */
-  default int unmeasured() {
+  /** Returns the limit for critical calls, which is never below {@link #current}. */
+  default int critical() {
     return current();
   }
 
+  /** Returns whether the limit is lowered because the service is overloaded. */
+  default boolean isShedding() {
+    return false;
+  }
+
+  /** Returns whether the limit is lowered, and a call that began with so many used much of it. */
+  default boolean isExcess(int inFlight) {
+    return false;
+  }
+
   /**
-   * A call has ended.
+   * Reports that a call was not admitted.
    *
-   * @param nowNanos when
-   * @param latencyNanos how long it took
-   * @param inFlight how many were in flight when it began, itself included
-   * @param dropped whether it timed out, or the service rejected it
+   * @return whether the limit was raised in response, so that the call should try again
    */
-  void ended(long nowNanos, long latencyNanos, int inFlight, boolean dropped);
+  default boolean reached(long now) {
+    return false;
+  }
+
+  /**
+   * Records the end of a call.
+   *
+   * @param timeoutNanos how long its caller was prepared to wait
+   * @param inFlight the number of calls in flight when it began, including itself
+   */
+  void ended(long now, long latencyNanos, long timeoutNanos, int inFlight, Signal signal);
 }

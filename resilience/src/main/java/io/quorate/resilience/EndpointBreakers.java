@@ -35,6 +35,10 @@ final class EndpointBreakers extends LoadBalancer {
 
   private final Helper helper;
   private final Ticker ticker;
+
+  /** Of all endpoints, so that one that has never responded is compared with the others. */
+  private final ResponseTimes responses;
+
   private final GracefulSwitchLoadBalancer child;
 
   /** By each of their addresses; used where gRPC tells of changes, one after the other. */
@@ -45,6 +49,7 @@ final class EndpointBreakers extends LoadBalancer {
   EndpointBreakers(Helper helper, Ticker ticker) {
     this.helper = helper;
     this.ticker = ticker;
+    responses = new ResponseTimes(ticker.nanos());
     child = new GracefulSwitchLoadBalancer(new ChildHelper());
   }
 
@@ -56,6 +61,7 @@ final class EndpointBreakers extends LoadBalancer {
     private final long rank = ThreadLocalRandom.current().nextLong();
 
     private PolicyConfig config;
+    private volatile long timeoutNanos;
     private volatile Breaker breaker;
 
     /** How many connections work, and no other load balancer has taken them out. */
@@ -68,7 +74,13 @@ final class EndpointBreakers extends LoadBalancer {
     }
 
     private Breaker breaker() {
-      return Breaker.of(name, config, null, ThreadLocalRandom.current().nextLong());
+      timeoutNanos = config.attemptTimeout().toNanos();
+      return Breaker.of(
+          name,
+          config,
+          null,
+          ThreadLocalRandom.current().nextLong(),
+          new PolicyEvents(name, Runnable::run));
     }
 
     /** New settings begin with a closed breaker; the same ones change nothing. */
@@ -144,8 +156,10 @@ final class EndpointBreakers extends LoadBalancer {
       Breaker breaker = endpoint.breaker;
       long entered = breaker.tryEnter(ticker.nanos());
       if (entered != Breaker.REFUSED) {
-        return picked.copyWithStreamTracerFactory(
-            new Results(breaker, entered, isTimed, picked.getStreamTracerFactory()));
+        return PickResult.withSubchannel(
+            subchannel,
+            new Results(
+                breaker, entered, isTimed, endpoint.timeoutNanos, picked.getStreamTracerFactory()));
       }
       if (i == PICKS_MAX || !mayBeOut(endpoint)) {
         return picked; // Rather a doubtful server than none.
@@ -216,7 +230,7 @@ final class EndpointBreakers extends LoadBalancer {
     }
   }
 
-  /** Tells a breaker what becomes of a call. */
+  /** Reports the outcome of a call to a breaker. */
   private final class Results extends ClientStreamTracer.Factory {
     private final Breaker breaker;
     private final long entered;
@@ -224,16 +238,20 @@ final class EndpointBreakers extends LoadBalancer {
     /** Whether it counts how long the call takes: a stream may last for hours. */
     private final boolean isTimed;
 
+    private final long timeoutNanos;
+
     private final ClientStreamTracer.@Nullable Factory others;
 
     Results(
         Breaker breaker,
         long entered,
         boolean isTimed,
+        long timeoutNanos,
         ClientStreamTracer.@Nullable Factory others) {
       this.breaker = breaker;
       this.entered = entered;
       this.isTimed = isTimed;
+      this.timeoutNanos = timeoutNanos;
       this.others = others;
     }
 
@@ -253,17 +271,28 @@ final class EndpointBreakers extends LoadBalancer {
 
         @Override
         public void streamClosed(Status status) {
-          long now = ticker.nanos();
-          if (status.getCode() == Status.Code.CANCELLED) {
-            breaker.cancel(entered);
-          } else {
-            long latency = isTimed ? now - begun : 0;
-            breaker.ended(
-                entered, now, latency, status.isOk() ? null : status.asRuntimeException());
-          }
+          record(status, begun);
           super.streamClosed(status);
         }
       };
+    }
+
+    private void record(Status status, long begun) {
+      long now = ticker.nanos();
+      Classification found =
+          status.isOk() ? Classification.success() : ClassificationRules.ofStatus(status, null);
+      if (found.kind() == Classification.Kind.IGNORED
+          || (found == Classification.TIMEOUT
+              && !responses.timedOut(now, now - begun, timeoutNanos, 1))) {
+        breaker.cancel(entered);
+        return;
+      }
+      if (isTimed && !found.isUnavailable()) {
+        responses.responded(now, now - begun, timeoutNanos);
+      }
+      boolean isFailure = found.kind() == Classification.Kind.FAILURE;
+      breaker.ended(
+          entered, now, isTimed ? now - begun : 0, isFailure ? status.asRuntimeException() : null);
     }
   }
 }

@@ -4,14 +4,16 @@ import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the calls of a policy need besides its settings.
+ * The clock, threads, randomness and observers of a policy.
  *
  * @param policy its name
- * @param executor runs users' code that a timer has to start
- * @param reports hears what becomes of calls; null inside for nobody
+ * @param executor runs the application's code when a timer fires
+ * @param seeds supplies the randomness of backoffs
+ * @param reports records metrics; holds null if there are none
  */
 record Environment(
     String policy,
@@ -19,38 +21,54 @@ record Environment(
     Timers timers,
     CallWatch watch,
     Executor executor,
+    LongSupplier seeds,
+    PolicyEvents events,
     AtomicReference<@Nullable CallReports> reports) {
 
-  Environment(String policy, Ticker ticker, Timers timers, CallWatch watch, Executor executor) {
-    this(policy, ticker, timers, watch, executor, new AtomicReference<>());
+  Environment(
+      String policy,
+      Ticker ticker,
+      Timers timers,
+      CallWatch watch,
+      Executor executor,
+      LongSupplier seeds) {
+    this(
+        policy,
+        ticker,
+        timers,
+        watch,
+        executor,
+        seeds,
+        new PolicyEvents(policy, executor),
+        new AtomicReference<>());
   }
 
-  /** Refuses a call. */
+  /** Counts a rejection, and returns its exception. */
   CallRefusedException refuse(CallRefusedException.Reason reason) {
-    CallReports hears = reports.get();
-    if (hears != null) {
-      hears.refused(reason);
+    CallReports metrics = reports.get();
+    if (metrics != null) {
+      metrics.refused(reason);
     }
     return new CallRefusedException(policy, reason);
   }
 
-  /** An attempt is made after another one, or beside it. */
+  /** Counts a retry or a hedge. */
   void retried() {
-    CallReports hears = reports.get();
-    if (hears != null) {
-      hears.retried();
+    CallReports metrics = reports.get();
+    if (metrics != null) {
+      metrics.retried();
     }
   }
 
   /**
-   * An attempt has ended.
+   * Records an attempt that has ended.
    *
    * @param failure null if it succeeded
    */
   void ended(long latencyNanos, @Nullable Throwable failure) {
-    CallReports hears = reports.get();
-    if (hears != null) {
-      hears.ended(latencyNanos, failure);
+    CallReports metrics = reports.get();
+    if (metrics != null) {
+      metrics.ended(latencyNanos, failure);
     }
   }
 }

@@ -1,21 +1,48 @@
 package io.quorate.resilience;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import java.net.ConnectException;
-import java.util.Set;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** What an exception says about the service that was called. */
+/** Reads exceptions and their causes. */
 final class Failures {
-  /** How deep causes are searched: a cycle must not be followed for ever. */
-  private static final int CAUSES_MAX = 10;
+  /** A chain of causes may be a cycle. */
+  private static final int CAUSES_MAX = 16;
+
+  /** gRPC's trailer for the delay before a retry. Any other value than a delay forbids retries. */
+  static final Metadata.Key<String> PUSHBACK =
+      Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
 
   private Failures() {}
 
-  /** The status of gRPC in an exception; null if there is none. */
+  /** Returns the exception followed by its causes. */
+  static List<Throwable> chain(Throwable failure) {
+    List<Throwable> chain = new ArrayList<>();
+    for (Throwable each = failure;
+        each != null && chain.size() < CAUSES_MAX;
+        each = each.getCause()) {
+      chain.add(each);
+    }
+    return chain;
+  }
+
+  /** Removes the wrapper that a future adds. */
+  static Throwable unwrap(Throwable failure) {
+    boolean isWrapper =
+        failure instanceof CompletionException || failure instanceof ExecutionException;
+    return isWrapper && failure.getCause() != null ? failure.getCause() : failure;
+  }
+
+  /** Returns the gRPC status of this exception itself, or null. */
   static @Nullable Status status(Throwable failure) {
     return switch (failure) {
       case StatusRuntimeException e -> e.getStatus();
@@ -24,77 +51,45 @@ final class Failures {
     };
   }
 
-  /** Whether it says nothing about the service: nobody has waited for its answer. */
-  static boolean isWithoutAnswer(Throwable failure) {
-    Status status = status(failure);
-    return status == null
-        ? failure instanceof InterruptedException
-            || failure instanceof CancellationException
-            || failure instanceof CallRefusedException
-        : status.getCode() == Status.Code.CANCELLED;
-  }
-
-  /**
-   * Whether the service has failed, and not the request: a wrong argument or a missing entry says
-   * that it works, and so does a service that refuses what is too much for it. That is what the
-   * concurrency limit is for; an open breaker would keep away the calls that it still handles.
-   */
-  static boolean isOfService(Throwable failure) {
-    Status status = status(failure);
-    if (status == null) {
-      return true;
+  /** Returns the pushback trailer of the exception or of a cause, or null. */
+  static @Nullable String pushback(Throwable failure) {
+    for (Throwable each : chain(failure)) {
+      if (status(each) != null) {
+        Metadata trailers = Status.trailersFromThrowable(each);
+        return trailers == null ? null : trailers.get(PUSHBACK);
+      }
     }
-    return switch (status.getCode()) {
-      case UNAVAILABLE, DEADLINE_EXCEEDED, INTERNAL, UNKNOWN, DATA_LOSS -> true;
-      default -> false;
-    };
+    return null;
   }
 
-  /** Whether there was no answer in time; gRPC may notice that before the policy does. */
-  static boolean isTimeout(Throwable failure) {
-    Status status = status(failure);
-    return failure instanceof CallTimeoutException
-        || (status != null && status.getCode() == Status.Code.DEADLINE_EXCEEDED);
+  /** Returns the pushback in milliseconds, or -1 if it forbids retries. */
+  static long pushbackMillis(String pushback) {
+    try {
+      return Math.max(-1, Long.parseLong(pushback));
+    } catch (NumberFormatException malformed) {
+      return -1;
+    }
   }
 
-  /** Whether the service had more to do than it can. */
-  static boolean isOverload(Throwable failure) {
-    Status status = status(failure);
-    return isTimeout(failure)
-        || (status != null && status.getCode() == Status.Code.RESOURCE_EXHAUSTED);
+  /** Returns whether the caller broke the attempt off. */
+  static boolean isCancellation(Throwable failure) {
+    return chain(failure).stream()
+        .anyMatch(
+            each -> {
+              Status status = status(each);
+              return each instanceof InterruptedException
+                  || each instanceof ClosedByInterruptException
+                  || each instanceof CancellationException
+                  || (status != null && status.getCode() == Status.Code.CANCELLED);
+            });
   }
 
-  /** Whether the service certainly has not seen the call: there was no connection. */
+  /** Returns whether no connection could be made, so that the request was not sent. */
   static boolean isBeforeService(Throwable failure) {
-    Throwable cause = failure;
-    for (int i = 0; i < CAUSES_MAX && cause != null; i++) {
-      if (cause instanceof ConnectException) {
-        return true;
-      }
-      cause = cause.getCause();
-    }
-    return false;
+    return chain(failure).stream().anyMatch(ConnectException.class::isInstance);
   }
 
-  /**
-   * Whether a failure is one of those that are named.
-   *
-   * @param names codes of gRPC and names of exceptions
-   */
-  static boolean isNamed(Throwable failure, Set<String> names) {
-    Status status = status(failure);
-    if (status != null && names.contains(status.getCode().name())) {
-      return true;
-    }
-    for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
-      if (names.contains(type.getName())) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** What a gRPC caller gets to see. */
+  /** Returns the status for a gRPC caller. */
   static Status toStatus(Throwable failure) {
     return switch (failure) {
       case CallRefusedException refused -> {

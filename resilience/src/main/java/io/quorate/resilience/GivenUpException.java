@@ -2,29 +2,23 @@ package io.quorate.resilience;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.util.Arrays;
 
 /**
- * Marks a failure, as suppressed by it, that a policy has tried to avoid. Policies around it do not
- * try again: if each of three layers made three attempts, one call would become 27.
+ * Added as a suppressed exception to a failure that a policy has stopped retrying. Enclosing
+ * policies do not retry it either: three layers with three attempts each would make 27 calls.
  */
 final class GivenUpException extends Exception {
   private static final long serialVersionUID = 1;
-
-  /** How deep causes are searched: a cycle must not be followed for ever. */
-  private static final int CAUSES_MAX = 10;
-
-  /** By gRPC's retry design a negative value asks not to try again. */
-  private static final Metadata.Key<String> PUSHBACK =
-      Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
 
   private GivenUpException(String policy, int attempts) {
     super("%s gave up after %d attempts".formatted(policy, attempts), null, false, false);
   }
 
-  /** Says the same to the caller of this process, for a call that was not made. */
+  /** Returns trailers that ask a gRPC client not to retry. */
   static Metadata trailers() {
     Metadata trailers = new Metadata();
-    trailers.put(PUSHBACK, "-1");
+    trailers.put(Failures.PUSHBACK, "-1");
     return trailers;
   }
 
@@ -32,28 +26,19 @@ final class GivenUpException extends Exception {
     if (!isIn(failure)) {
       failure.addSuppressed(new GivenUpException(policy, attempts));
       Metadata trailers = Status.trailersFromThrowable(failure);
-      if (trailers != null) {
-        // Tells the same to the caller of this process, if it gets this failure as its answer.
-        trailers.put(PUSHBACK, "-1");
+      // Reaches this process's own clients if it passes the failure on. A delay from the server is
+      // kept, because a client with a later deadline can still use it.
+      if (trailers != null && !trailers.containsKey(Failures.PUSHBACK)) {
+        trailers.put(Failures.PUSHBACK, "-1");
       }
     }
   }
 
   static boolean isIn(Throwable failure) {
-    Metadata trailers = Status.trailersFromThrowable(failure);
-    String pushback = trailers == null ? null : trailers.get(PUSHBACK);
-    if (pushback != null && pushback.startsWith("-")) {
-      return true;
-    }
-    Throwable cause = failure;
-    for (int i = 0; i < CAUSES_MAX && cause != null; i++) {
-      for (Throwable each : cause.getSuppressed()) {
-        if (each instanceof GivenUpException) {
-          return true;
-        }
-      }
-      cause = cause.getCause();
-    }
-    return false;
+    String pushback = Failures.pushback(failure);
+    return (pushback != null && Failures.pushbackMillis(pushback) < 0)
+        || Failures.chain(failure).stream()
+            .flatMap(each -> Arrays.stream(each.getSuppressed()))
+            .anyMatch(GivenUpException.class::isInstance);
   }
 }

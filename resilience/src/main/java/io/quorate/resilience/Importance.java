@@ -1,11 +1,11 @@
 package io.quorate.resilience;
 
-/** How much a call matters. When there is not room for all, the least important are refused. */
+/** The priority of a call. Under overload, calls of the lowest priority are shed first. */
 public enum Importance {
-  /** May be refused whenever there is load: prefetching, reports, batch jobs. */
+  /** Shed first: prefetching, reports, batch jobs. */
   SHEDDABLE,
-  /** What is not marked. */
+  /** The default. */
   NORMAL,
-  /** Refused last: what users pay for, health checks. */
+  /** Shed last: payments, health checks. */
   CRITICAL
 }

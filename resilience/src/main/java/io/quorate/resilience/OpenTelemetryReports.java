@@ -40,12 +40,10 @@ final class OpenTelemetryReports implements CallReports {
             .setInstrumentationVersion(ScopeVersion.of(OpenTelemetryReports.class))
             .build();
     duration = histogram(meter, "attempt.duration", "Attempts that have ended");
-    refusals = counter(meter, "refusals", "{call}", "Calls that were not made");
-    retries = counter(meter, "retries", "{attempt}", "Attempts after or beside the first one");
-    ObservableLongMeasurement inFlight =
-        sum(meter, "in_flight", "{call}", "Calls that have not ended");
-    ObservableLongMeasurement limit =
-        gauge(meter, "limit", "{call}", "How many calls may be in flight");
+    refusals = counter(meter, "refusals", "{call}", "Rejected calls");
+    retries = counter(meter, "retries", "{attempt}", "Retries and hedges");
+    ObservableLongMeasurement inFlight = sum(meter, "in_flight", "{call}", "Calls in flight");
+    ObservableLongMeasurement limit = gauge(meter, "limit", "{call}", "The concurrency limit");
     ObservableLongMeasurement open =
         gauge(meter, "breaker.open", "1", "1 while the circuit breaker is not closed");
     gauges =

@@ -7,44 +7,42 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of a {@link Policy}. Immutable. {@link #parse} reads them from text, {@link #toString}
- * writes them; the names there are those of the components.
+ * The configuration of a {@link Policy}. Immutable. {@link #parse} reads it from text and {@link
+ * #toString} writes it, under the names of the components.
  *
- * @param timeout of a call with all its attempts; 10 s by default
- * @param attemptTimeout of one attempt, at most {@code timeout}, which is the default
- * @param attempts how often a call is tried; 1 to 10, 3 by default
- * @param pauseFirst the longest pause before the second attempt; it doubles with each further one,
- *     and is drawn at random from zero on; 50 ms by default
- * @param pauseMax the longest pause; 2 s by default
- * @param retryOn which failures are tried again: codes of gRPC, such as {@code UNAVAILABLE}, and
- *     names of exceptions, subclasses included. By default {@code UNAVAILABLE} and {@code
- *     java.io.IOException}
- * @param retryShare how many retries are made at most for each call, on average over all calls of
- *     the policy; 0..1, 0.2 by default
- * @param retriesPerSecond how many are allowed in any case; 1 by default
- * @param hedges how many attempts of an idempotent call may be made beside the first one while that
- *     takes long; the first result counts. They count as retries. 0 to 3, 0 by default
- * @param hedgeAt the share of calls that end before another attempt is made; 0.5 to 0.999, 0.95 by
+ * @param timeout the timeout of a call, including all attempts; 10 s by default
+ * @param attemptTimeout the timeout of one attempt; at most {@code timeout}, which is the default
+ * @param attempts the maximum number of attempts; 1 to 10, 3 by default
+ * @param pauseFirst the initial backoff, which doubles with each retry and has full jitter; 50 ms
+ *     by default
+ * @param pauseMax the maximum backoff; 2 s by default
+ * @param retryOn the failures that are retried: gRPC status codes, HTTP statuses, and simple or
+ *     qualified names of exceptions, which match subclasses and causes too. By default {@code
+ *     UNAVAILABLE}, which includes HTTP 502, 503 and 504, and {@code java.io.IOException}
+ * @param retryShare the retry budget, as a ratio of all calls; 0 to 1, 0.2 by default
+ * @param retriesPerSecond the rate of retries that is allowed regardless of the budget, averaged
+ *     over 10 s; 1 by default
+ * @param hedges the maximum number of hedged attempts of a slow idempotent call, which use the
+ *     retry budget; 0 to 3, 0 by default
+ * @param hedgeAt the latency percentile at which a hedge starts; 0.5 to 0.999, 0.95 by default
+ * @param failureRate the ratio of failures that opens the circuit breaker; 0.01 to 1, 0.5 by
  *     default
- * @param failureRate the share of failures that opens the circuit breaker; above 0 to 1, 0.5 by
- *     default
- * @param slowAfter from when on a call counts as slow, also while it is in flight; {@code
+ * @param slowAfter the latency from which a call counts as slow, even while it is in flight; {@code
  *     attemptTimeout} by default
- * @param slowRate the share of slow calls that opens the breaker; above 0 to 1, 0.5 by default
- * @param window of how many calls these are shares; 10 to 10,000, 100 by default
- * @param windowMin how many calls there must be before the breaker may open; 20 by default
- * @param openFirst the longest time until a breaker that has opened lets calls try; it doubles with
- *     each attempt, and half of it is random; 1 s by default
- * @param openMax the longest such time; 30 s by default
- * @param probes how many calls have to succeed to close it; 3 by default
- * @param limitMin the least concurrency limit; 4 by default
- * @param limitMax the largest one; 1,000 by default. If both are the same the limit is fixed, else
- *     it is found by measuring
- * @param streamIdle after how long without a message a gRPC call that streams ends; 5 min by
- *     default
- * @param streamAge how long such a call may last; 1 day by default
- * @param streamBuffer how many bytes of its requests are kept until the first response, so that it
- *     can be tried again; 0 to 16 MiB, 64 KiB by default
+ * @param slowRate the ratio of slow calls that opens the breaker; 0.01 to 1, 0.5 by default
+ * @param window the size of the breaker's sliding window, in calls; 10 to 10,000, 100 by default
+ * @param windowMin the minimum number of calls before the breaker can open; 20 by default
+ * @param openFirst how long the breaker first stays open. It doubles after each failed probe, and
+ *     half of it is jitter; 1 s by default
+ * @param openMax the longest time for which it stays open; 30 s by default
+ * @param probes the number of calls that must succeed to close it; 3 by default
+ * @param limitMin the lowest concurrency limit under overload; 4 by default
+ * @param limitMax the concurrency limit while the service is healthy; 1,000 by default. If both are
+ *     equal, the limit is fixed
+ * @param streamIdle the idle timeout of a streaming gRPC call; 5 min by default
+ * @param streamAge the maximum duration of a streaming call; 1 day by default
+ * @param streamBuffer the bytes of its requests that are buffered for a retry until the first
+ *     response; 0 to 16 MiB, 64 KiB by default
  */
 public record PolicyConfig(
     Duration timeout,
@@ -79,6 +77,7 @@ public record PolicyConfig(
     requireWithin("pauseFirst", pauseFirst, Duration.ofMillis(1), TIMEOUT_MAX);
     requireWithin("pauseMax", pauseMax, pauseFirst, TIMEOUT_MAX);
     retryOn = Set.copyOf(requireNonNull(retryOn, "retryOn"));
+    RetryList.of(retryOn);
     requireWithin("retryShare", retryShare, 0, 1);
     requireWithin("retriesPerSecond", retriesPerSecond, 0, 1_000_000);
     requireWithin("hedges", hedges, 0, 3);
@@ -114,21 +113,21 @@ public record PolicyConfig(
     }
   }
 
-  /** The defaults. */
+  /** Returns the default configuration. */
   public static PolicyConfig defaults() {
     return builder().build();
   }
 
-  /** A builder with the defaults. */
+  /** Returns a builder that starts from the defaults. */
   public static Builder builder() {
     return new Builder();
   }
 
   /**
-   * Reads settings: names and values with {@code =} between them, separated by commas, semicolons
-   * or line breaks; {@code #} begins a comment. Durations are written like {@code 200ms}, {@code
-   * 1.5s} or {@code 2min}, shares like {@code 20%} or {@code 0.2}, sets with spaces between their
-   * parts. What is not named has its default.
+   * Parses {@code name=value} pairs, separated by commas, semicolons or line breaks; {@code #}
+   * starts a comment. Durations are written like {@code 200ms}, {@code 1.5s} or {@code 2min},
+   * ratios like {@code 20%} or {@code 0.2}, and sets with spaces between the elements. Settings
+   * that are omitted keep their defaults.
    *
    * @throws IllegalArgumentException names the setting, its value and the rule
    */
@@ -136,13 +135,13 @@ public record PolicyConfig(
     return PolicyText.parse(text);
   }
 
-  /** All settings, as {@link #parse} reads them. */
+  /** Returns all settings in the format of {@link #parse}. */
   @Override
   public String toString() {
     return PolicyText.of(this);
   }
 
-  /** Sets some settings; the others have their defaults. */
+  /** Builds a configuration; settings that are not set keep their defaults. */
   public static final class Builder {
     private Duration timeout = Duration.ofSeconds(10);
     private @Nullable Duration attemptTimeout;
@@ -170,146 +169,146 @@ public record PolicyConfig(
 
     private Builder() {}
 
-    /** See {@link PolicyConfig#timeout()}. */
+    /** Sets {@link PolicyConfig#timeout()}. */
     public Builder timeout(Duration value) {
       timeout = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#attemptTimeout()}. */
+    /** Sets {@link PolicyConfig#attemptTimeout()}. */
     public Builder attemptTimeout(Duration value) {
       attemptTimeout = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#attempts()}. */
+    /** Sets {@link PolicyConfig#attempts()}. */
     public Builder attempts(int value) {
       attempts = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#pauseFirst()}. */
+    /** Sets {@link PolicyConfig#pauseFirst()}. */
     public Builder pauseFirst(Duration value) {
       pauseFirst = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#pauseMax()}. */
+    /** Sets {@link PolicyConfig#pauseMax()}. */
     public Builder pauseMax(Duration value) {
       pauseMax = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#retryOn()}. */
+    /** Sets {@link PolicyConfig#retryOn()}. */
     public Builder retryOn(Set<String> value) {
       retryOn = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#retryShare()}. */
+    /** Sets {@link PolicyConfig#retryShare()}. */
     public Builder retryShare(double value) {
       retryShare = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#retriesPerSecond()}. */
+    /** Sets {@link PolicyConfig#retriesPerSecond()}. */
     public Builder retriesPerSecond(double value) {
       retriesPerSecond = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#hedges()}. */
+    /** Sets {@link PolicyConfig#hedges()}. */
     public Builder hedges(int value) {
       hedges = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#hedgeAt()}. */
+    /** Sets {@link PolicyConfig#hedgeAt()}. */
     public Builder hedgeAt(double value) {
       hedgeAt = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#failureRate()}. */
+    /** Sets {@link PolicyConfig#failureRate()}. */
     public Builder failureRate(double value) {
       failureRate = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#slowAfter()}. */
+    /** Sets {@link PolicyConfig#slowAfter()}. */
     public Builder slowAfter(Duration value) {
       slowAfter = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#slowRate()}. */
+    /** Sets {@link PolicyConfig#slowRate()}. */
     public Builder slowRate(double value) {
       slowRate = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#window()}. */
+    /** Sets {@link PolicyConfig#window()}. */
     public Builder window(int value) {
       window = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#windowMin()}. */
+    /** Sets {@link PolicyConfig#windowMin()}. */
     public Builder windowMin(int value) {
       windowMin = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#openFirst()}. */
+    /** Sets {@link PolicyConfig#openFirst()}. */
     public Builder openFirst(Duration value) {
       openFirst = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#openMax()}. */
+    /** Sets {@link PolicyConfig#openMax()}. */
     public Builder openMax(Duration value) {
       openMax = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#probes()}. */
+    /** Sets {@link PolicyConfig#probes()}. */
     public Builder probes(int value) {
       probes = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#limitMin()}. */
+    /** Sets {@link PolicyConfig#limitMin()}. */
     public Builder limitMin(int value) {
       limitMin = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#limitMax()}. */
+    /** Sets {@link PolicyConfig#limitMax()}. */
     public Builder limitMax(int value) {
       limitMax = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#streamIdle()}. */
+    /** Sets {@link PolicyConfig#streamIdle()}. */
     public Builder streamIdle(Duration value) {
       streamIdle = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#streamAge()}. */
+    /** Sets {@link PolicyConfig#streamAge()}. */
     public Builder streamAge(Duration value) {
       streamAge = value;
       return this;
     }
 
-    /** See {@link PolicyConfig#streamBuffer()}. */
+    /** Sets {@link PolicyConfig#streamBuffer()}. */
     public Builder streamBuffer(int value) {
       streamBuffer = value;
       return this;
     }
 
     /**
-     * The settings.
+     * Returns the configuration.
      *
      * @throws IllegalArgumentException names the setting, its value and the rule
      */

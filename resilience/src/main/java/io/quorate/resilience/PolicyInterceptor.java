@@ -12,23 +12,23 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes the calls of a gRPC channel as a policy says; see {@link Policy#channel}.
+ * Runs the calls of a gRPC channel under a policy; see {@link Policy#channel}.
  *
- * <p>Methods count as idempotent if their {@code .proto} says so, by {@code idempotency_level}. The
- * importance of a call is its option {@link #IMPORTANCE}, or else that of the call that is being
- * handled; the service learns it too, and how long an attempt may take.
+ * <p>A method is idempotent if its {@code .proto} declares an {@code idempotency_level}. The
+ * priority of a call is its option {@link #IMPORTANCE}, or else that of the request being handled.
+ * The priority and the attempt's timeout are sent to the server.
  *
- * <p>A call that streams is tried again only before its first response. It ends after {@link
+ * <p>A streaming call is retried only before its first response. It ends after {@link
  * PolicyConfig#streamIdle} without a message, or at {@link PolicyConfig#streamAge}.
  */
 public final class PolicyInterceptor implements ClientInterceptor {
-  /** How much a call matters: {@code stub.withOption(IMPORTANCE, Importance.CRITICAL)}. */
+  /** The priority of a call: {@code stub.withOption(IMPORTANCE, Importance.CRITICAL)}. */
   public static final CallOptions.Key<Importance> IMPORTANCE =
       CallOptions.Key.create("quorate-importance");
 
   private final Policy policy;
 
-  /** An interceptor for the channels to one service. */
+  /** Creates an interceptor for the channels to one service. */
   public PolicyInterceptor(Policy policy) {
     this.policy = requireNonNull(policy, "policy");
   }
@@ -52,10 +52,11 @@ public final class PolicyInterceptor implements ClientInterceptor {
         own,
         method,
         executor == null ? policy.runtime().context().executor() : executor,
+        options.getDeadline(),
         () -> next.newCall(method, aged));
   }
 
-  /** The service learns how long it may take, and can stop then. */
+  /** Sends the timeout to the server, so that it can stop working when the time is up. */
   private static CallOptions limited(CallOptions options, Duration limit) {
     long nanos = limit.toNanos();
     return options.getDeadline() != null

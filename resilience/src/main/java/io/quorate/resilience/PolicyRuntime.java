@@ -3,41 +3,38 @@ package io.quorate.resilience;
 import static java.util.Objects.requireNonNull;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
-import io.github.resilience4j.retry.RetryConfig;
+import io.github.resilience4j.retry.Retry;
 import io.grpc.Deadline;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What all calls of a policy share. */
+/** The state that all calls of a policy share. */
 final class PolicyRuntime {
   private final Environment context;
 
-  /** Shared with other code; null if this policy has its own. */
-  private final @Nullable CircuitBreaker shared;
+  /** Shared with other code; null if the policy has its own. */
+  private final @Nullable CircuitBreaker sharedBreaker;
 
-  /** Of resilience4j; null if the settings decide. */
-  private final @Nullable RetryConfig retry;
+  /** Null if the configuration decides about retries. */
+  private final @Nullable Retry sharedRetry;
 
-  private final long seed;
+  private final ResponseTimes responses;
   private volatile PolicySettings settings;
 
   PolicyRuntime(
       Environment context,
       PolicyConfig config,
-      @Nullable CircuitBreaker shared,
-      @Nullable RetryConfig retry,
-      long seed) {
+      @Nullable CircuitBreaker sharedBreaker,
+      @Nullable Retry sharedRetry) {
     this.context = context;
-    this.shared = shared;
-    this.retry = retry;
-    this.seed = seed;
+    this.sharedBreaker = sharedBreaker;
+    this.sharedRetry = sharedRetry;
+    responses = new ResponseTimes(context.ticker().nanos());
     requireNonNull(config, "config");
     settings = settings(config, budget(config), breaker(config), gate(config), percentile(config));
   }
@@ -52,11 +49,15 @@ final class PolicyRuntime {
         config,
         config.timeout().toNanos(),
         config.attemptTimeout().toNanos(),
-        config.slowAfter().toNanos() + 1, // Slow is what takes longer.
-        retry == null ? new RetryRule.Own(config) : new RetryRule.Shared(retry),
+        config.slowAfter().toNanos() + 1, // Only a longer latency is slow.
+        RetryList.of(config.retryOn()),
+        new io.quorate.core.retry.Retry(
+            config.pauseFirst(), config.pauseMax(), config.attempts(), 1),
+        sharedRetry,
         budget,
         breaker,
         gate,
+        responses,
         hedging);
   }
 
@@ -70,31 +71,38 @@ final class PolicyRuntime {
   }
 
   private Breaker breaker(PolicyConfig config) {
-    return Breaker.of(context.policy(), config, shared, seed);
+    return Breaker.of(
+        context.policy(), config, sharedBreaker, context.seeds().getAsLong(), context.events());
   }
 
   private ConcurrencyGate gate(PolicyConfig config) {
     return new ConcurrencyGate(
-        ConcurrencyLimit.of(config.limitMin(), config.limitMax(), context.ticker()),
-        context.ticker().nanos());
+        config.limitMin(), config.limitMax(), context.events(), context.ticker().nanos());
   }
 
-  /** Replaces the settings; what has learned something keeps it, unless its own have changed. */
+  /** Replaces the configuration. Each part keeps its state unless its own settings change. */
   void change(PolicyConfig next) {
     PolicySettings old = settings;
     PolicyConfig before = old.config();
     boolean isSameBudget =
         before.retryShare() == next.retryShare()
             && before.retriesPerSecond() == next.retriesPerSecond();
+    boolean isSameBreaker = breakerSettings(before).equals(breakerSettings(next));
     boolean isSameLimit =
         before.limitMin() == next.limitMin() && before.limitMax() == next.limitMax();
     settings =
         settings(
             next,
             isSameBudget ? old.budget() : budget(next),
-            breakerSettings(before).equals(breakerSettings(next)) ? old.breaker() : breaker(next),
+            isSameBreaker ? old.breaker() : breaker(next),
             isSameLimit ? old.gate() : gate(next),
             before.hedgeAt() == next.hedgeAt() ? old.hedging() : percentile(next));
+    if (!isSameBreaker && sharedBreaker == null && !old.breaker().isClosed()) {
+      context.events().changed(PolicyEvent.Type.BREAKER_CLOSED, "its settings have changed");
+    }
+    if (!isSameLimit && old.gate().isShedding()) {
+      context.events().changed(PolicyEvent.Type.SHEDDING_STOPPED, "its settings have changed");
+    }
   }
 
   private static List<Object> breakerSettings(PolicyConfig config) {
@@ -113,100 +121,42 @@ final class PolicyRuntime {
   /**
    * See {@link Policy#callAsync}.
    *
-   * @param until when it has to end at the latest; null for no such time
+   * @param until the caller's deadline; null if there is none
    */
   <T extends @Nullable Object> CompletableFuture<T> callAsync(
       Supplier<? extends CompletionStage<T>> task,
-      boolean idempotent,
+      CallTraits traits,
       Importance importance,
       @Nullable Deadline until) {
     PolicySettings now = settings;
     long remaining = CallContext.remaining(now.callNanos(), until);
     return remaining <= 0
         ? CompletableFuture.failedFuture(tooLate())
-        : new AsyncCall<T>(context, now, task, idempotent, importance, remaining).start();
+        : new AsyncCall<T>(context, now, task, traits, importance, remaining).start();
   }
 
   private CallRefusedException tooLate() {
     return context.refuse(CallRefusedException.Reason.TOO_LATE);
   }
 
-  <T extends @Nullable Object> T call(Callable<T> task, boolean idempotent, Importance importance)
+  /** See {@link Policy#call}. */
+  <T extends @Nullable Object> T call(Callable<T> task, CallTraits traits, Importance importance)
       throws Exception {
     PolicySettings now = settings;
-    if (idempotent && now.config().hedges() > 0) {
-      return callBeside(task, importance);
+    if (traits.idempotent() && now.config().hedges() > 0 && !CallerContext.hasTransaction()) {
+      return callHedged(task, traits, importance);
     }
     long remaining = CallContext.remaining(now.callNanos(), null);
     if (remaining <= 0) {
       throw tooLate();
     }
-    long begun = context.ticker().nanos();
-    long end = begun + remaining;
-    Exception last = null;
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return attempt(now, attempt == 1, task, importance, begun, end);
-      } catch (CallRefusedException refused) {
-        // What the service has answered says more than that it is not asked again.
-        throw last == null ? refused : last;
-      } catch (InterruptedException e) {
-        throw e;
-      } catch (Exception e) {
-        long seed = ThreadLocalRandom.current().nextLong();
-        long pause =
-            now.pauseAfter(context, attempt, e, idempotent, context.ticker().nanos(), end, seed);
-        if (pause == PolicySettings.NONE) {
-          throw e;
-        }
-        last = e;
-        TimeUnit.NANOSECONDS.sleep(pause);
-        begun = context.ticker().nanos();
-      }
-    }
+    return BlockingCall.run(context, now, task, traits, importance, remaining);
   }
 
-  private <T extends @Nullable Object> T attempt(
-      PolicySettings now,
-      boolean isFirst,
-      Callable<T> task,
-      Importance importance,
-      long begun,
-      long end)
-      throws Exception {
-    BlockingAttempt attempt = new BlockingAttempt(context, now, importance, begun, end);
-    if (isFirst) {
-      now.budget().called();
-    }
-    context.watch().begin(attempt);
-    T result;
-    try {
-      result = task.call();
-    } catch (Throwable e) {
-      throw failed(attempt, e);
-    }
-    context.watch().end(attempt);
-    attempt.close(context.ticker().nanos(), attempt.end(), null);
-    return result;
-  }
-
-  /** Ends an attempt; returns what the caller gets to see. */
-  private Exception failed(BlockingAttempt attempt, Throwable thrown) {
-    context.watch().end(attempt);
-    boolean isLate = attempt.end();
-    long time = context.ticker().nanos();
-    Throwable failure = isLate ? attempt.timeout(time, thrown) : thrown;
-    attempt.close(time, isLate, failure);
-    if (failure instanceof Error error) {
-      throw error;
-    }
-    return (Exception) failure;
-  }
-
-  /** Makes attempts on threads of their own, so that there can be several at a time. */
-  private <T extends @Nullable Object> T callBeside(Callable<T> task, Importance importance)
-      throws Exception {
-    CompletableFuture<T> result = callAsync(() -> TaskThread.start(task), true, importance, null);
+  /** Runs each attempt on its own thread, so that several can be in flight. */
+  private <T extends @Nullable Object> T callHedged(
+      Callable<T> task, CallTraits traits, Importance importance) throws Exception {
+    CompletableFuture<T> result = callAsync(() -> TaskThread.start(task), traits, importance, null);
     try {
       return result.get();
     } catch (InterruptedException e) {
@@ -216,11 +166,11 @@ final class PolicyRuntime {
       if (e.getCause() instanceof Error error) {
         throw error;
       }
-      throw (Exception) requireNonNull(e.getCause());
+      throw e.getCause() instanceof Exception cause ? cause : e;
     }
   }
 
-  /** Tells what becomes of calls to this one, and to nobody else any more. */
+  /** Sends metrics to this recipient instead of the previous one. */
   void report(CallReports next) {
     CallReports before = context.reports().getAndSet(next);
     if (before != null) {

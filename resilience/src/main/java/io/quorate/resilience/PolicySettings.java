@@ -1,60 +1,40 @@
 package io.quorate.resilience;
 
+import io.quorate.core.retry.Retry;
+import org.jspecify.annotations.Nullable;
+
 /**
- * The settings of a policy and what has learned from its calls. Replaced as a whole.
+ * The configuration of a policy, and the parts that learn from its calls. Replaced as a whole.
  *
- * @param callNanos how long a call may take
- * @param attemptNanos how long an attempt may take
- * @param slowNanos when it counts as slow
+ * @param callNanos the timeout of a call
+ * @param attemptNanos the timeout of an attempt
+ * @param slowNanos the latency from which an attempt counts as slow
+ * @param sharedRetry replaces {@code retryOn} and {@code backoff}; null if there is none
  */
 record PolicySettings(
     PolicyConfig config,
     long callNanos,
     long attemptNanos,
     long slowNanos,
-    RetryRule retries,
+    RetryList retryOn,
+    Retry backoff,
+    io.github.resilience4j.retry.@Nullable Retry sharedRetry,
     RetryBudget budget,
     Breaker breaker,
     ConcurrencyGate gate,
+    ResponseTimes responses,
     LatencyPercentile hedging) {
-  /** No pause, because there is no further attempt. */
-  static final long NONE = -1;
 
   /**
-   * How long to wait before the next attempt; negative if there is none. Then the failure says so
-   * to policies around this one.
-   *
-   * @param attempts how many there were
-   * @param endNanos when the whole call has to end
-   * @param seed for the pause
+   * Returns how long an attempt may wait for a permit; 0 for not at all. While load is shed, a
+   * critical call may use the part of its timeout that is meant for retries.
    */
-  long pauseAfter(
-      Environment context,
-      int attempts,
-      Throwable failure,
-      boolean idempotent,
-      long now,
-      long endNanos,
-      long seed) {
-    if (retries.attempts() == 1 || !isRetried(failure, idempotent)) {
-      return NONE;
+  long waitNanos(CallTraits traits, Importance importance, long remainingNanos) {
+    long nanos = traits.waitNanos();
+    if (importance == Importance.CRITICAL && gate.isShedding()) {
+      nanos = Math.max(nanos, remainingNanos - attemptNanos);
     }
-    long pause = retries.pauseNanos(attempts, failure, seed);
-    if (attempts < retries.attempts() && now + pause - endNanos < 0 && budget.tryRetry(now)) {
-      context.retried();
-      return pause;
-    }
-    GivenUpException.mark(failure, context.policy(), attempts);
-    return NONE;
-  }
-
-  private boolean isRetried(Throwable failure, boolean idempotent) {
-    if (GivenUpException.isIn(failure)) {
-      return false;
-    }
-    boolean isNamed = retries.includes(failure);
-    return idempotent
-        ? isNamed || Failures.isTimeout(failure)
-        : isNamed && Failures.isBeforeService(failure);
+    // A breaker that is not closed rejects the call immediately, or needs it as a probe.
+    return nanos > 0 && breaker.isClosed() ? Math.clamp(remainingNanos, 0, nanos) : 0;
   }
 }

@@ -46,7 +46,7 @@ final class PolicyText {
 
   private static Map<String, String> settings(String text) {
     Map<String, String> given = new LinkedHashMap<>();
-    for (String line : text.split("\\R")) {
+    for (String line : text.replace("\uFEFF", "").split("\\R")) {
       for (String part : line.replaceFirst("#.*", "").split("[,;]")) {
         String setting = part.strip();
         int equals = setting.indexOf('=');

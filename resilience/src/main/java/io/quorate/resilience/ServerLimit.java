@@ -1,9 +1,9 @@
 package io.quorate.resilience;
 
+import static io.quorate.resilience.ServerAdmission.TIMEOUT_MAX;
 import static java.util.Objects.requireNonNull;
 
 import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -14,47 +14,50 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.quorate.core.time.Ticker;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses calls to a gRPC server that it cannot handle in time, the least important ones first, and
- * stops work that nobody waits for.
+ * Load shedding for a gRPC server: rejects the calls that it cannot handle in time, lowest priority
+ * first, and interrupts work whose client has given up.
  *
  * <pre>{@code
  * ServerBuilder<?> builder = Grpc.newServerBuilderForPort(8443, credentials).addService(stock);
  * ServerLimit limit = ServerLimit.protect(builder, "stock", 4, 1_000);
  * }</pre>
  *
- * <p>Calls count from their arrival, so also while they wait for a thread. How many there may be is
- * found by measuring. Those beyond get {@code RESOURCE_EXHAUSTED}. Calls that stream are refused
- * while there is no room, but take none themselves: they may last for hours without any work.
- *
- * <p>When a caller does not wait any more, the thread that handles its call is interrupted.
+ * <p>A call counts from its arrival, including the time in which it waits for a thread. The limit
+ * stays at its maximum until there is evidence of overload, like that of a {@link Policy}; calls
+ * beyond it fail with {@code RESOURCE_EXHAUSTED}. Streaming calls are rejected while the limit is
+ * reached, but hold no permit, because they may stay idle for hours.
  */
 public final class ServerLimit {
-  /** Always critical: a busy server must not seem to be dead. */
+  /** Always critical, so that a busy server does not appear to be dead. */
   private static final String HEALTH = "grpc.health.v1.Health/";
 
   private static final Context.Key<Arrival> ARRIVAL = Context.key("quorate-arrival");
 
   private final String name;
+  private final PolicyEvents events;
+  private final ServerAdmission admission;
   private final ConcurrencyGate gate;
   private final Ticker ticker;
 
-  private ServerLimit(String name, ConcurrencyGate gate, Ticker ticker) {
+  private ServerLimit(String name, int min, int max, Ticker ticker) {
     this.name = name;
-    this.gate = gate;
     this.ticker = ticker;
+    events = new PolicyEvents(name, Thread::startVirtualThread);
+    admission = new ServerAdmission(min, max, events, ticker.nanos());
+    gate = admission.gate();
   }
 
   /**
    * Protects a server that is being built.
    *
-   * @param name of the service; callers see it when they are refused
-   * @param min the least number of calls that are handled at a time
-   * @param max the largest one. If both are the same the limit is fixed
+   * @param name the service's name, which rejected clients see
+   * @param min the lowest concurrency limit
+   * @param max the highest one. If both are equal, the limit is fixed
    */
   public static ServerLimit protect(ServerBuilder<?> builder, String name, int min, int max) {
     return protect(builder, name, min, max, Ticker.system());
@@ -68,16 +71,21 @@ public final class ServerLimit {
     if (max < min) {
       throw new IllegalArgumentException("max: %d (expected: >= %d)".formatted(max, min));
     }
-    ServerLimit limit =
-        new ServerLimit(
-            requireNonNull(name, "name"),
-            new ConcurrencyGate(ConcurrencyLimit.of(min, max, ticker), ticker.nanos()),
-            ticker);
+    ServerLimit limit = new ServerLimit(requireNonNull(name, "name"), min, max, ticker);
     builder.addStreamTracerFactory(limit.new Arrivals()).intercept(limit.new Refusals());
     return limit;
   }
 
-  /** How many calls are being handled, and how many may be. */
+  /**
+   * Adds a listener for the start and the end of load shedding; see {@link Policy#onEvent}.
+   *
+   * @return removes the listener
+   */
+  public Runnable onEvent(Consumer<? super PolicyEvent> listener) {
+    return events.subscribe(listener);
+  }
+
+  /** Describes the calls in flight and the current limit, for people. */
   public String status() {
     return "%s: %d calls are being handled, at most %d"
         .formatted(name, gate.inFlight(), gate.limit());
@@ -92,23 +100,25 @@ public final class ServerLimit {
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
       return new Arrival(
-          method.startsWith(HEALTH) ? Importance.CRITICAL : CallContext.read(headers));
+          method.startsWith(HEALTH) ? Importance.CRITICAL : CallContext.read(headers),
+          CallContext.timeoutNanos(headers));
     }
   }
 
   /** A call that has arrived. */
   private final class Arrival extends ServerStreamTracer {
     private final Importance importance;
+    private final long timeoutNanos;
     private final long begunNanos = ticker.nanos();
     private final AtomicBoolean hasPlace = new AtomicBoolean();
     private volatile int place = ConcurrencyGate.REFUSED;
     private volatile boolean isStarted;
-    private volatile @Nullable Deadline deadline;
     private volatile @Nullable InterruptibleListener<?> work;
     private volatile boolean isAnswered;
 
-    Arrival(Importance importance) {
+    Arrival(Importance importance, long timeoutNanos) {
       this.importance = importance;
+      this.timeoutNanos = timeoutNanos;
     }
 
     boolean isRefused() {
@@ -116,8 +126,8 @@ public final class ServerLimit {
     }
 
     /**
-     * Called as soon as the headers have been read. Of a call that came so far gRPC tells the end,
-     * whatever becomes of it; not of one whose headers cannot be read.
+     * Called once the headers have been parsed. gRPC reports the end of every call that gets this
+     * far, but not of one with malformed headers.
      */
     @Override
     public Context filterContext(Context context) {
@@ -131,7 +141,7 @@ public final class ServerLimit {
       isStarted = true;
       MethodDescriptor.MethodType type = call.getMethodDescriptor().getType();
       if (type != MethodDescriptor.MethodType.UNARY && hasPlace.compareAndSet(true, false)) {
-        gate.cancel();
+        gate.cancel(ticker.nanos());
       }
     }
 
@@ -144,25 +154,29 @@ public final class ServerLimit {
       if (!hasPlace.compareAndSet(true, false)) {
         return;
       }
-      long latency = ticker.nanos() - begunNanos;
-      boolean isDropped =
-          status.getCode() == Status.Code.DEADLINE_EXCEEDED
-              || (status.getCode() == Status.Code.CANCELLED && isLate(latency));
-      if (isDropped || (isStarted && status.getCode() != Status.Code.CANCELLED)) {
-        gate.leave(place, begunNanos + latency, latency, isDropped);
+      long now = ticker.nanos();
+      long latency = now - begunNanos;
+      boolean isCancelled = status.getCode() == Status.Code.CANCELLED;
+      if (status.getCode() == Status.Code.DEADLINE_EXCEEDED || (isCancelled && isLate(latency))) {
+        admission.timedOut(place, now, latency);
+      } else if (isStarted && !isCancelled) {
+        long assumed = timeoutNanos == CallContext.NO_TIMEOUT ? TIMEOUT_MAX : timeoutNanos;
+        admission.responded(place, now, latency, Math.min(assumed, TIMEOUT_MAX));
       } else {
-        gate.cancel(); // There is no such method, or the caller did not want the answer any more.
+        gate.cancel(now); // The method is unknown, or the client no longer wants the response.
       }
     }
 
-    /** Whether the caller has given up since it took too long: its own time is up a bit earlier. */
+    /**
+     * A client that times out cancels its call shortly before the deadline expires here. Without a
+     * deadline, any cancellation may be a timeout.
+     */
     private boolean isLate(long latency) {
-      Deadline until = deadline;
-      return until == null ? !isStarted : until.timeRemaining(TimeUnit.NANOSECONDS) < latency / 10;
+      return timeoutNanos == CallContext.NO_TIMEOUT || timeoutNanos - latency < latency / 10;
     }
   }
 
-  /** Answers the calls that were refused, and stops those that nobody waits for. */
+  /** Closes rejected calls, and makes the others interruptible. */
   private final class Refusals implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -176,7 +190,6 @@ public final class ServerLimit {
       if (arrival == null) {
         return new InterruptibleListener<>(next.startCall(call, headers));
       }
-      arrival.deadline = Context.current().getDeadline();
       InterruptibleListener<Q> work =
           new InterruptibleListener<>(next.startCall(new Answered<>(call, arrival), headers));
       arrival.work = work;
@@ -184,7 +197,7 @@ public final class ServerLimit {
     }
   }
 
-  /** Notes that the server has answered: what ends the call after that is not its caller. */
+  /** Records that the server has responded, after which its thread must not be interrupted. */
   private static final class Answered<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Arrival arrival;
 

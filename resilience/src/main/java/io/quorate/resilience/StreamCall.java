@@ -6,6 +6,7 @@ import io.grpc.Attributes;
 import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
+import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -16,30 +17,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC call that streams, made by a policy. Its requests are kept until the first response, up to
- * a number of bytes: so long another attempt can be made, which gets them all.
+ * A streaming gRPC call under a policy. Its requests are buffered until the first response, up to a
+ * limit in bytes; until then it can be retried, and the new attempt resends them all.
  *
- * <p>It ends when no message has come or gone for some time. Time in which the receiver asks for no
- * message does not count.
+ * <p>It ends when no message has been sent or received for {@link PolicyConfig#streamIdle}, not
+ * counting the time in which the receiver has requested none.
  */
 final class StreamCall<Q, A> extends ClientCall<Q, A> {
-  private final Context caller = Context.current();
+  private final CallerContext caller = CallerContext.capture();
   private final Environment policy;
   private final PolicySettings settings;
-  private final boolean idempotent;
+  private final ClassificationRules rules;
   private final Importance importance;
   private final MethodDescriptor<Q, A> method;
   private final Executor executor;
   private final Supplier<ClientCall<Q, A>> calls;
   private final long idleNanos;
-  private final long endNanos;
 
   /** Requested messages that have not arrived yet. */
   private final AtomicLong requested = new AtomicLong();
@@ -58,7 +57,9 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
   /** Null before the first attempt, and between two. */
   private @Nullable Attempted current;
 
+  private final CallRetries retries;
   private int attempts;
+  private @Nullable Status lastStatus;
 
   /** Whether the listener hears of no further attempt. */
   private boolean isOver;
@@ -67,26 +68,29 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
   private @Nullable Metadata headers;
 
   /**
-   * A call that has not begun.
+   * Creates a call.
    *
-   * @param policy with its idempotence and importance
-   * @param executor runs the listener if there is no call
-   * @param calls makes the call of an attempt
+   * @param executor runs the listener while there is no attempt
+   * @param until the caller's deadline; null if there is none
+   * @param calls creates the call of an attempt
    */
   StreamCall(
       Policy policy,
       MethodDescriptor<Q, A> method,
       Executor executor,
+      @Nullable Deadline until,
       Supplier<ClientCall<Q, A>> calls) {
     this.policy = policy.runtime().context();
     this.settings = policy.runtime().settings();
-    this.idempotent = policy.isIdempotent();
+    this.rules = policy.traits().rules();
     this.importance = policy.importanceNow();
     this.method = method;
     this.executor = executor;
     this.calls = calls;
     idleNanos = settings.config().streamIdle().toNanos();
-    endNanos = this.policy.ticker().nanos() + settings.config().streamAge().toNanos();
+    long now = this.policy.ticker().nanos();
+    long endNanos = now + CallContext.remaining(settings.config().streamAge().toNanos(), until);
+    retries = new CallRetries(this.policy, settings, policy.traits().idempotent(), now, endNanos);
   }
 
   @Override
@@ -112,13 +116,15 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
       next.begin();
     } catch (CallRefusedException refused) {
       isOver = true;
-      executor.execute(() -> tell(Failures.toStatus(refused), GivenUpException.trailers()));
+      // Once the call has been sent, its caller gets the outcome of that.
+      Status status = lastStatus == null ? Failures.toStatus(refused) : lastStatus;
+      executor.execute(() -> tell(status, GivenUpException.trailers()));
     } finally {
       lock.unlock();
     }
   }
 
-  /** Passes the breaker and the concurrency limit. A stream takes no place: see ServerLimit. */
+  /** Passes the breaker and the concurrency limit. A stream holds no permit. */
   private long admit(long now) {
     long entered = settings.breaker().tryEnter(now);
     if (entered == Breaker.REFUSED) {
@@ -128,7 +134,7 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
       settings.breaker().cancel(entered);
       throw policy.refuse(CallRefusedException.Reason.TOO_MANY_CALLS);
     }
-    settings.gate().cancel();
+    settings.gate().cancel(now);
     return entered;
   }
 
@@ -280,15 +286,17 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
 
   /** One attempt. Cancelling its context ends it, whatever its sender does at that moment. */
   private final class Attempted extends CallWatch.Watched {
-    private final CancellableContext context = caller.withCancellation();
+    private final CancellableContext context = caller.grpc().withCancellation();
     private final ClientCall<Q, A> call;
     private final long entered;
+    private final long begunNanos;
 
     /** Whether the breaker knows what became of it. On the listener's thread. */
     private boolean isCounted;
 
     Attempted(long entered, long now) {
       this.entered = entered;
+      begunNanos = now;
       dueNanos = now + idleNanos;
       Context previous = context.attach();
       try {
@@ -335,17 +343,22 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
       }
     }
 
-    private void count(@Nullable Throwable failure) {
+    private void count(Classification found, @Nullable Throwable failure) {
       if (isCounted) {
         return;
       }
       isCounted = true;
-      if (failure != null && Failures.isWithoutAnswer(failure)) {
+      long now = policy.ticker().nanos();
+      // A deadline on a stream is often the planned end of a subscription.
+      boolean isImpatient =
+          found == Classification.TIMEOUT
+              && !settings.responses().timedOut(now, now - begunNanos, settings.attemptNanos(), 1);
+      if (found.kind() == Classification.Kind.IGNORED || isImpatient) {
         settings.breaker().cancel(entered);
       } else {
-        long now = policy.ticker().nanos();
-        // How long a stream takes until its first answer says nothing about the service.
-        settings.breaker().ended(entered, now, 0, failure);
+        // The time until a stream's first response is no evidence that the service is slow.
+        Throwable recorded = settings.breaker().window().toRecord(found, null, failure);
+        settings.breaker().ended(entered, now, 0, recorded);
       }
     }
 
@@ -353,32 +366,35 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
       policy.watch().end(this);
       context.cancel(null);
       Throwable failure = status.isOk() ? null : status.asRuntimeException(trailers);
-      count(failure);
-      if (failure == null || !isRepeated(failure)) {
+      Classification found =
+          failure == null
+              ? Classification.success()
+              : rules.ofException(failure, settings.retryOn());
+      count(found, failure);
+      if (failure == null || !isRepeated(found, failure)) {
         tell(status, trailers);
       }
     }
 
-    /** Makes another attempt after a pause, if there may be one. */
-    private boolean isRepeated(Throwable failure) {
+    /** Schedules a retry, if one is allowed. */
+    private boolean isRepeated(Classification found, Throwable failure) {
       lock.lock();
       try {
         current = last;
+        lastStatus = Status.fromThrowable(failure);
         if (isOver || last != null) {
           return false;
         }
-        long now = policy.ticker().nanos();
-        long seed = ThreadLocalRandom.current().nextLong();
-        long pause =
-            settings.pauseAfter(policy, attempts, failure, idempotent, now, endNanos, seed);
-        if (pause == PolicySettings.NONE) {
+        long pause = retries.backoff(attempts, found, null, failure, policy.ticker().nanos());
+        if (pause == CallRetries.NONE) {
           isOver = true;
           return false;
         }
         policy
             .timers()
             .after(
-                Duration.ofNanos(pause), () -> policy.executor().execute(StreamCall.this::attempt));
+                Duration.ofNanos(pause),
+                () -> policy.executor().execute(() -> caller.run(StreamCall.this::attempt)));
         return true;
       } finally {
         lock.unlock();
@@ -396,7 +412,7 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
 
     @Override
     public void onHeaders(Metadata received) {
-      attempt.count(null);
+      attempt.count(Classification.success(), null);
       commit(attempt);
       attempt.active();
       requireNonNull(listener).onHeaders(received);

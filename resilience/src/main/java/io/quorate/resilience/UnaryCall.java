@@ -8,22 +8,32 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC call with one request and one answer, made by a policy. The request is kept, and sent by
- * each attempt in a call of its own; the listener hears of the last one only.
+ * A unary gRPC call under a policy. The request is kept, and each attempt sends it in a call of its
+ * own; the listener receives only the outcome of the last one.
  */
 final class UnaryCall<Q, A> extends ClientCall<Q, A> {
-  private record Answer<A>(Metadata headers, A message, Status status, Metadata trailers) {}
+  /**
+   * Everything that an attempt received. The policy sees only the outcome.
+   *
+   * @param outcome the message, or the exception for the status
+   * @param headers null for a response that consists of trailers only
+   */
+  private record Response(
+      Object outcome, @Nullable Metadata headers, Status status, Metadata trailers) {}
 
-  /** That of the caller: it has deadlines, cancellation and what interceptors keep there. */
+  /** The caller's context, with its deadline, cancellation and the values of interceptors. */
   private final Context context = Context.current();
 
+  private final Queue<Response> responses = new ConcurrentLinkedQueue<>();
   private final Policy policy;
   private final @Nullable Executor executor;
   private final @Nullable Deadline until;
@@ -31,15 +41,14 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
   private @Nullable Listener<A> listener;
   private @Nullable Metadata headers;
   private @Nullable Q request;
-  private volatile @Nullable CompletableFuture<Answer<A>> answer;
+  private volatile @Nullable CompletableFuture<A> result;
 
   /**
-   * A call that has not begun.
+   * Creates a call.
    *
-   * @param policy with its idempotence and importance
-   * @param options for the executor of the listener, which else runs on the thread on which the
-   *     answer arrives, and for the time until which the caller waits
-   * @param calls makes the call of an attempt
+   * @param options supply the deadline and the listener's executor; without one, the listener runs
+   *     on the thread that receives the response
+   * @param calls creates the call of an attempt
    */
   UnaryCall(Policy policy, CallOptions options, Supplier<ClientCall<Q, A>> calls) {
     this.policy = policy;
@@ -62,18 +71,22 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
 
   @Override
   public void halfClose() {
-    CompletableFuture<Answer<A>> result =
-        policy
-            .runtime()
-            .callAsync(this::attempt, policy.isIdempotent(), policy.importanceNow(), until);
-    answer = result;
+    CompletableFuture<A> begun;
+    Context previous = context.attach();
+    try {
+      begun =
+          policy.runtime().callAsync(this::attempt, policy.traits(), policy.importanceNow(), until);
+    } finally {
+      context.detach(previous);
+    }
+    result = begun;
     var unused =
-        result.whenComplete(
-            (found, failure) -> {
+        begun.whenComplete(
+            (message, failure) -> {
               if (executor == null) {
-                tell(found, failure);
+                deliver(message, failure);
               } else {
-                executor.execute(() -> tell(found, failure));
+                executor.execute(() -> deliver(message, failure));
               }
             });
   }
@@ -81,46 +94,50 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
   private Attempted attempt() {
     Metadata own = new Metadata();
     own.merge(requireNonNull(headers, "headers"));
-    Context previous = context.attach();
-    try {
-      return new Attempted(calls.get()).begin(own, requireNonNull(request, "request"));
-    } finally {
-      context.detach(previous);
-    }
+    return new Attempted(calls.get()).begin(own, requireNonNull(request, "request"));
   }
 
-  private void tell(@Nullable Answer<A> found, @Nullable Throwable failure) {
+  private void deliver(@Nullable A message, @Nullable Throwable failure) {
     Listener<A> to = requireNonNull(listener, "listener");
-    if (found != null) {
-      to.onHeaders(found.headers);
-      to.onMessage(found.message);
-      to.onClose(found.status, found.trailers);
+    Object outcome = failure == null ? message : failure;
+    Response received = null;
+    for (Response each : responses) {
+      received = each.outcome == outcome ? each : received;
+    }
+    if (received == null) {
+      Throwable reason = requireNonNull(failure, "failure");
+      Metadata trailers =
+          reason instanceof CallRefusedException
+              ? GivenUpException.trailers()
+              : Status.trailersFromThrowable(reason);
+      to.onClose(Failures.toStatus(reason), trailers == null ? new Metadata() : trailers);
       return;
     }
-    Throwable why = requireNonNull(failure, "failure");
-    Metadata trailers =
-        why instanceof CallRefusedException
-            ? GivenUpException.trailers()
-            : Status.trailersFromThrowable(why);
-    to.onClose(Failures.toStatus(why), trailers == null ? new Metadata() : trailers);
+    if (received.headers != null) {
+      to.onHeaders(received.headers);
+    }
+    if (message != null) {
+      to.onMessage(message);
+    }
+    to.onClose(received.status, received.trailers);
   }
 
-  /** Flow control has nothing to control: there is one answer. */
+  /** Does nothing: a single response needs no flow control. */
   @Override
   public void request(int messages) {}
 
   @Override
   public void cancel(@Nullable String message, @Nullable Throwable cause) {
-    CompletableFuture<Answer<A>> begun = answer;
+    CompletableFuture<A> begun = result;
     if (begun != null) {
       begun.cancel(true);
     } else if (listener != null) {
-      tell(null, new CancellationException(message));
+      deliver(null, new CancellationException(message));
     }
   }
 
   /** One attempt; cancelling it cancels its call. */
-  private final class Attempted extends CompletableFuture<Answer<A>> {
+  private final class Attempted extends CompletableFuture<A> {
     private final ClientCall<Q, A> call;
 
     Attempted(ClientCall<Q, A> call) {
@@ -130,7 +147,7 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
     Attempted begin(Metadata own, Q message) {
       call.start(
           new Listener<A>() {
-            private Metadata received = new Metadata();
+            private @Nullable Metadata received;
             private @Nullable A body;
 
             @Override
@@ -145,18 +162,20 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
 
             @Override
             public void onClose(Status status, Metadata trailers) {
-              if (!status.isOk()) {
-                completeExceptionally(status.asRuntimeException(trailers));
-              } else if (body == null) {
-                completeExceptionally(
-                    Status.INTERNAL.withDescription("no answer").asRuntimeException(trailers));
-              } else {
-                complete(new Answer<>(received, body, status, trailers));
+              if (status.isOk() && body != null) {
+                responses.add(new Response(body, received, status, trailers));
+                complete(body);
+                return;
               }
+              Status error =
+                  status.isOk() ? Status.INTERNAL.withDescription("no response message") : status;
+              RuntimeException failure = error.asRuntimeException(trailers);
+              responses.add(new Response(failure, received, error, trailers));
+              completeExceptionally(failure);
             }
           },
           own);
-      // A second message would be an error, which gRPC finds if it is asked for.
+      // gRPC reports a second message as an error only if it was requested.
       call.request(2);
       call.sendMessage(message);
       call.halfClose();
@@ -167,7 +186,7 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
     public boolean cancel(boolean mayInterrupt) {
       boolean isCancelled = super.cancel(mayInterrupt);
       if (isCancelled) {
-        call.cancel("not waited for any more", null);
+        call.cancel("the response is no longer needed", null);
       }
       return isCancelled;
     }

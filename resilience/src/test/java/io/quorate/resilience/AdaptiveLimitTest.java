@@ -2,6 +2,7 @@ package io.quorate.resilience;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.resilience.ConcurrencyLimit.Signal;
 import io.quorate.testkit.sim.SimWorld;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -9,22 +10,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Limits that are found by measuring, in virtual time. */
+/** The adaptive concurrency limit, in virtual time. */
 class AdaptiveLimitTest {
   private static final Duration WORK = Duration.ofMillis(10);
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final int WORKERS = 50;
 
-  private static AdaptiveLimit limit(SimWorld world) {
-    return new AdaptiveLimit(20, 4, 1_000, world.ticker());
+  private static AdaptiveLimit limit() {
+    return new AdaptiveLimit(4, 1_000, () -> 1, StateListener.NONE);
   }
 
-  private static SimulatedService service(SimWorld world, ConcurrencyLimit limit) {
-    return service(world, limit, Duration.ofSeconds(2));
+  private static SimulatedService service(SimWorld world) {
+    return service(world, Duration.ofSeconds(2));
   }
 
-  private static SimulatedService service(
-      SimWorld world, ConcurrencyLimit limit, Duration timeout) {
-    ConcurrencyGate gate = new ConcurrencyGate(limit, world.nanos());
+  private static SimulatedService service(SimWorld world, Duration timeout) {
+    ConcurrencyGate gate = new ConcurrencyGate(4, 1_000, StateListener.NONE, world.nanos());
     return new SimulatedService(world, gate, WORKERS, WORK, timeout);
   }
 
@@ -40,15 +41,15 @@ class AdaptiveLimitTest {
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void a_service_that_becomes_slow_keeps_its_goodput(long seed) {
     SimWorld world = new SimWorld(seed);
-    AdaptiveLimit limit = limit(world);
-    SimulatedService service = service(world, limit);
+    SimulatedService service = service(world);
     service.call(service.capacity() * 0.8, 0);
     world.advance(Duration.ofSeconds(20));
-    int before = limit.current();
+    int before = service.limit();
 
     service.work(WORK.multipliedBy(10));
     world.advance(Duration.ofSeconds(5));
-    assertThat(limit.current()).isLessThanOrEqualTo(before / 2 + WORKERS);
+    assertThat(before).isEqualTo(1_000);
+    assertThat(service.limit()).isLessThanOrEqualTo(3 * WORKERS);
     assertThat(goodput(world, service, Duration.ofSeconds(20))).isGreaterThan(0.8);
 
     service.work(WORK);
@@ -60,24 +61,29 @@ class AdaptiveLimitTest {
   @Test
   void the_limit_shrinks_while_calls_time_out() {
     SimWorld world = new SimWorld(1);
-    AdaptiveLimit limit = limit(world);
+    AdaptiveLimit limit = limit();
     for (int i = 0; i < 10_000; i++) {
       world.advance(Duration.ofMillis(10));
-      limit.ended(world.nanos(), Duration.ofSeconds(1).toNanos() + i, limit.current(), true);
+      limit.ended(
+          world.nanos(),
+          Duration.ofSeconds(1).toNanos() + i,
+          SECOND,
+          limit.current(),
+          Signal.TIMEOUT);
     }
     assertThat(limit.current()).isEqualTo(4);
   }
 
   /** Without calls in the way of others, latency says nothing about the limit. */
   @Test
-  void a_limit_that_is_not_used_stays() {
+  void without_evidence_of_overload_the_limit_stays_at_its_maximum() {
     SimWorld world = new SimWorld(1);
-    AdaptiveLimit limit = limit(world);
+    AdaptiveLimit limit = limit();
     for (int i = 0; i < 10_000; i++) {
       world.advance(Duration.ofMillis(10));
-      limit.ended(world.nanos(), (i % 1_000) * 1_000L, 1, false);
+      limit.ended(world.nanos(), (i % 1_000) * 1_000L, SECOND, 1, Signal.RESPONSE);
     }
-    assertThat(limit.current()).isEqualTo(20);
+    assertThat(limit.current()).isEqualTo(1_000);
   }
 
   @Tag("integration")
@@ -85,7 +91,7 @@ class AdaptiveLimitTest {
   @ValueSource(doubles = {1.5, 3, 10})
   void an_overloaded_service_uses_its_capacity(double load) {
     SimWorld world = new SimWorld(7);
-    SimulatedService service = service(world, limit(world));
+    SimulatedService service = service(world);
     service.call(service.capacity() * load, 0);
     world.advance(Duration.ofSeconds(10));
 
@@ -97,7 +103,7 @@ class AdaptiveLimitTest {
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void a_service_whose_calls_begin_to_time_out_is_measured_anew(long seed) {
     SimWorld world = new SimWorld(seed);
-    SimulatedService service = service(world, limit(world), WORK.multipliedBy(20));
+    SimulatedService service = service(world, WORK.multipliedBy(20));
     service.call(service.capacity() * 0.8, 0);
     world.advance(Duration.ofSeconds(8));
 
@@ -112,7 +118,7 @@ class AdaptiveLimitTest {
   @Test
   void a_limit_does_not_shrink_without_end_because_some_calls_always_time_out() {
     SimWorld world = new SimWorld(3);
-    SimulatedService service = service(world, limit(world), WORK.multipliedBy(2));
+    SimulatedService service = service(world, WORK.multipliedBy(2));
     service.call(service.capacity() * 1.5, 0);
 
     assertThat(goodput(world, service, Duration.ofSeconds(60))).isGreaterThan(0.6);
@@ -121,11 +127,16 @@ class AdaptiveLimitTest {
   @Test
   void the_limit_shrinks_while_the_service_rejects_calls() {
     SimWorld world = new SimWorld(1);
-    AdaptiveLimit limit = limit(world);
+    AdaptiveLimit limit = limit();
     for (int i = 0; i < 10_000; i++) {
       world.advance(Duration.ofMillis(1));
       boolean isRejected = i % 5 == 0;
-      limit.ended(world.nanos(), isRejected ? 100_000 : 10_000_000, limit.current(), isRejected);
+      limit.ended(
+          world.nanos(),
+          isRejected ? 100_000 : 10_000_000,
+          SECOND,
+          limit.current(),
+          isRejected ? Signal.REJECTION : Signal.RESPONSE);
     }
     assertThat(limit.current()).isEqualTo(4);
   }

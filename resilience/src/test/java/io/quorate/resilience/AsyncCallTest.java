@@ -20,16 +20,16 @@ class AsyncCallTest {
 
   private PolicyRuntime policy(String name, String config) {
     return new PolicyRuntime(
-        new Environment(name, world.ticker(), world.timers(), watch, Runnable::run),
+        new Environment(
+            name, world.ticker(), world.timers(), watch, Runnable::run, world.random()::nextLong),
         PolicyConfig.parse(config),
         null,
-        null,
-        1);
+        null);
   }
 
   private CompletableFuture<String> call(
       PolicyRuntime policy, Supplier<? extends CompletionStage<String>> task) {
-    return policy.callAsync(task, true, Importance.NORMAL, null);
+    return policy.callAsync(task, CallTraits.DEFAULT.asIdempotent(), Importance.NORMAL, null);
   }
 
   /** An attempt that the test ends. */
@@ -131,9 +131,9 @@ class AsyncCallTest {
   /** Three layers that each make three attempts would make 27 calls of one. */
   @Test
   void only_the_layer_next_to_the_failure_tries_again() {
-    PolicyRuntime inner = policy("inner", "windowMin=100, failureRate=1");
-    PolicyRuntime middle = policy("middle", "windowMin=100, failureRate=1");
-    PolicyRuntime outer = policy("outer", "windowMin=100, failureRate=1");
+    PolicyRuntime inner = policy("inner", "windowMin=100, failureRate=1, retriesPerSecond=0");
+    PolicyRuntime middle = policy("middle", "windowMin=100, failureRate=1, retriesPerSecond=0");
+    PolicyRuntime outer = policy("outer", "windowMin=100, failureRate=1, retriesPerSecond=0");
     int calls = 10_000;
     int[] load = new int[1];
     for (int i = 0; i < calls; i++) {

@@ -69,7 +69,8 @@ class BreakerTest {
         Retry.exponential(OPEN, OPEN.multipliedBy(8)),
         2,
         LEASE.toNanos(),
-        seed);
+        seed,
+        StateListener.NONE);
   }
 
   private long enter() {

@@ -14,7 +14,7 @@ class ConcurrencyGateTest {
   private static final long NOW = 0;
 
   private static ConcurrencyGate gate(int limit) {
-    return new ConcurrencyGate(new ConcurrencyLimit.Fixed(limit), NOW);
+    return new ConcurrencyGate(limit, limit, StateListener.NONE, NOW);
   }
 
   private static int admitted(ConcurrencyGate gate, Importance importance) {
@@ -49,9 +49,9 @@ class ConcurrencyGateTest {
     int entered = gate.tryEnter(Importance.NORMAL, NOW);
     assertThat(gate.tryEnter(Importance.NORMAL, NOW)).isEqualTo(ConcurrencyGate.REFUSED);
 
-    gate.leave(entered, NOW, 1, false);
+    gate.leave(entered, NOW, 1, 1, ConcurrencyLimit.Signal.RESPONSE);
     assertThat(gate.tryEnter(Importance.NORMAL, NOW)).isEqualTo(1);
-    gate.cancel();
+    gate.cancel(NOW);
     assertThat(gate.inFlight()).isZero();
   }
 
@@ -61,8 +61,7 @@ class ConcurrencyGateTest {
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void critical_calls_succeed_under_overload(long seed) {
     SimWorld world = new SimWorld(seed);
-    ConcurrencyGate gate =
-        new ConcurrencyGate(new AdaptiveLimit(20, 4, 1_000, world.ticker()), world.nanos());
+    ConcurrencyGate gate = new ConcurrencyGate(4, 1_000, StateListener.NONE, world.nanos());
     SimulatedService service =
         new SimulatedService(world, gate, 50, Duration.ofMillis(10), Duration.ofSeconds(2));
     service.call(service.capacity() * 3, 0.1);

@@ -43,7 +43,7 @@ class LockFreePartsTest {
 
   /** Places for calls: none is lost, and none is given twice. */
   public static class Places {
-    private final ConcurrencyGate gate = new ConcurrencyGate(new ConcurrencyLimit.Fixed(22), NOW);
+    private final ConcurrencyGate gate = new ConcurrencyGate(22, 22, StateListener.NONE, NOW);
 
     /** Nearly full. */
     public Places() {
@@ -59,12 +59,12 @@ class LockFreePartsTest {
 
     @Operation
     public void leave() {
-      gate.leave(1, NOW, 1, false);
+      gate.leave(1, NOW, 1, 1, ConcurrencyLimit.Signal.RESPONSE);
     }
 
     @Operation
     public void cancel() {
-      gate.cancel();
+      gate.cancel(NOW);
     }
   }
 
@@ -131,7 +131,8 @@ class LockFreePartsTest {
             Retry.exponential(PAUSE, PAUSE),
             2,
             LEASE,
-            1);
+            1,
+            StateListener.NONE);
 
     private final long half;
 

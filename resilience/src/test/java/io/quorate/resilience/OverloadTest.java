@@ -19,6 +19,8 @@ class OverloadTest {
   void a_server_that_becomes_slow_does_not_work_in_vain() throws Exception {
     try (BusyServer server = new BusyServer(10)) {
       server.call(1_000, 1, FAST);
+      // The first queue is lost: until its clients give up, it looks like a harmless burst.
+      server.call(1_500, 8, SLOW);
       BusyServer.Result slow = server.call(3_000, 8, SLOW);
       assertThat(slow.succeeded()).isGreaterThan(slow.handled() * 8 / 10);
 

@@ -4,23 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCalls;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -166,6 +172,44 @@ class PolicyInterceptorTest {
     assertThatThrownBy(() -> call(FIND, "always UNAVAILABLE", "attempts=2, retriesPerSecond=0"))
         .satisfies(
             failure -> assertThat(GivenUpException.isIn(failure)).as("%s", failure).isTrue());
+  }
+
+  @Test
+  void a_classifier_sees_the_response_message() {
+    Classifier first =
+        reply ->
+            requests.get() == 1 && "echo".equals(reply)
+                ? Classification.failure().retryable()
+                : null;
+
+    assertThat(call(FIND, "echo", Policy.of("stock", PolicyConfig.defaults()).classify(first)))
+        .isEqualTo("echo");
+    assertThat(requests).hasValue(2);
+  }
+
+  @Test
+  void the_response_headers_of_a_failed_call_reach_the_caller() throws IOException {
+    Metadata.Key<String> id = Metadata.Key.of("request-id", Metadata.ASCII_STRING_MARSHALLER);
+    ServerCallHandler<String, String> failsAfterHeaders =
+        (call, ignored) -> {
+          Metadata sent = new Metadata();
+          sent.put(id, "4711");
+          call.sendHeaders(sent);
+          call.close(Status.NOT_FOUND, new Metadata());
+          return new ServerCall.Listener<>() {};
+        };
+    AtomicReference<Metadata> headers = new AtomicReference<>();
+    try (TestServer failing = TestServer.of(FIND, failsAfterHeaders, any -> {})) {
+      Channel capturing =
+          ClientInterceptors.intercept(
+              failing.channel(Policy.of("stock", PolicyConfig.parse("timeout=1h"))),
+              MetadataUtils.newCaptureMetadataInterceptor(headers, new AtomicReference<>()));
+
+      assertThatThrownBy(
+              () -> ClientCalls.blockingUnaryCall(capturing, FIND, CallOptions.DEFAULT, "any"))
+          .hasMessage("NOT_FOUND");
+    }
+    assertThat(headers.get().get(id)).isEqualTo("4711");
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.opentelemetry.sdk.metrics.SdkMeterProvider;
 import io.opentelemetry.sdk.metrics.data.MetricData;
 import io.opentelemetry.sdk.testing.exporter.InMemoryMetricReader;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -65,7 +66,7 @@ class PolicyReportsTest {
           .containsEntry("retries", 1.0)
           .containsEntry("refusals breaker_open", 1.0)
           .containsEntry("in_flight", 0.0)
-          .containsEntry("limit", 20.0)
+          .containsEntry("limit", 1_000.0)
           .containsEntry("breaker.open", 1.0);
 
       policy.report(OpenTelemetry.noop());
@@ -126,11 +127,13 @@ class PolicyReportsTest {
   void gauges_are_those_of_the_policy_that_was_reported_last() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     PolicyMeters.report(policy, registry);
-    PolicyMeters.report(Policy.of("stock", PolicyConfig.parse("limitMin=7, limitMax=7")), registry);
+    Policy later = Policy.of("stock", PolicyConfig.parse("limitMin=7, limitMax=7"));
+    PolicyMeters.report(later, registry);
     assertThat(registry.get("quorate.resilience.limit").gauge().value()).isEqualTo(7);
 
     policy.report(OpenTelemetry.noop());
     assertThat(registry.get("quorate.resilience.limit").gauge().value()).isEqualTo(7);
+    Reference.reachabilityFence(later); // A gauge holds its policy weakly.
   }
 
   @Test

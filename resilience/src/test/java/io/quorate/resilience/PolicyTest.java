@@ -68,11 +68,11 @@ class PolicyTest {
 
   @Test
   void a_call_ends_with_the_last_failure_after_as_many_attempts_as_allowed() {
-    Policy policy = policy("attempts=4, retriesPerSecond=1000000");
+    Policy policy = policy("attempts=10");
 
-    assertThatThrownBy(() -> policy.idempotent().call(failing(9, new IOException("reset"))))
+    assertThatThrownBy(() -> policy.idempotent().call(failing(99, new IOException("reset"))))
         .hasMessage("reset");
-    assertThat(attempts).hasValue(4);
+    assertThat(attempts).hasValue(10);
   }
 
   @Test

@@ -19,7 +19,7 @@ class RetryBudgetTest {
         retries += budget.tryRetry(call * SECOND / 100) ? 1 : 0;
       }
     }
-    assertThat(retries).isBetween(1_990, 2_001);
+    assertThat(retries).isBetween(2_000, 2_010); // A fifth, plus the initial reserve.
   }
 
   @Test
@@ -38,11 +38,14 @@ class RetryBudgetTest {
   }
 
   @Test
-  void few_calls_are_retried_now_and_then() {
+  void the_minimum_rate_accumulates_for_ten_seconds() {
     RetryBudget budget = new RetryBudget(0, 2, 0);
+    long later = 3_600 * SECOND;
+    for (int retry = 0; retry < 20; retry++) {
+      assertThat(budget.tryRetry(later)).isTrue();
+    }
 
-    assertThat(budget.tryRetry(0)).isTrue();
-    assertThat(budget.tryRetry(SECOND / 2 - 1)).isFalse();
-    assertThat(budget.tryRetry(SECOND / 2)).isTrue();
+    assertThat(budget.tryRetry(later + SECOND / 2 - 1)).isFalse();
+    assertThat(budget.tryRetry(later + SECOND / 2)).isTrue();
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.resilience;
 
+import io.quorate.resilience.ConcurrencyLimit.Signal;
 import io.quorate.testkit.seed.SeededRandom;
 import io.quorate.testkit.sim.SimWorld;
 import java.time.Duration;
@@ -56,6 +57,10 @@ final class SimulatedService {
     return workers / (work.toNanos() / 1e9);
   }
 
+  int limit() {
+    return gate.limit();
+  }
+
   void work(Duration other) {
     work = other;
   }
@@ -99,7 +104,13 @@ final class SimulatedService {
   /** The caller has an answer, or does not wait any longer: what counts is what came first. */
   private void end(Call call, boolean isLate) {
     if (!call.isOver.getAndSet(true)) {
-      gate.leave(call.entered, world.nanos(), world.nanos() - call.begunNanos, isLate);
+      long now = world.nanos();
+      gate.leave(
+          call.entered,
+          now,
+          now - call.begunNanos,
+          timeout.toNanos(),
+          isLate ? Signal.TIMEOUT : Signal.RESPONSE);
       count(call.importance).succeeded += isLate ? 0 : 1;
     }
   }

@@ -1,0 +1,136 @@
+package io.quorate.resilience;
+
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the attempts of a call one after another, on the caller's thread. */
+final class BlockingCall {
+  private BlockingCall() {}
+
+  /**
+   * Makes a call; see {@link Policy#call}.
+   *
+   * @param remainingNanos how long it may take
+   */
+  @SuppressWarnings("NullAway") // The result is null only together with a failure, or as a T.
+  static <T extends @Nullable Object> T run(
+      Environment environment,
+      PolicySettings settings,
+      Callable<T> task,
+      CallTraits traits,
+      Importance importance,
+      long remainingNanos)
+      throws Exception {
+    long now = environment.ticker().nanos();
+    long end = now + remainingNanos;
+    CallRetries retries = null;
+    T result = null;
+    Throwable failure = null;
+    for (int attempts = 1; ; attempts++) {
+      BlockingAttempt attempt;
+      try {
+        attempt = begin(environment, settings, traits, importance, now, end);
+      } catch (CallRefusedException refused) {
+        if (attempts == 1) {
+          throw refused;
+        }
+        // The call was sent before, so the caller gets that outcome.
+        settings.budget().refund();
+        return outcome(result, failure);
+      } catch (InterruptedException e) {
+        HttpResponses.discard(result);
+        throw e;
+      }
+      if (attempts == 1) {
+        settings.budget().called();
+      } else {
+        HttpResponses.discard(result);
+        result = null;
+        failure = null;
+      }
+      environment.watch().begin(attempt);
+      try {
+        result = task.call();
+      } catch (Throwable e) {
+        failure = e;
+      }
+      environment.watch().end(attempt);
+      boolean isLate = attempt.end();
+      now = environment.ticker().nanos();
+      if (isLate && failure != null) {
+        failure = attempt.timeout(now, failure);
+      }
+      Classification found = attempt.close(now, isLate, traits.rules(), result, failure);
+      if ((found == Classification.success() && settings.sharedRetry() == null)
+          || failure instanceof Error) {
+        return outcome(result, failure);
+      }
+      if (retries == null) {
+        retries = new CallRetries(environment, settings, traits.idempotent(), now, end);
+      }
+      long backoff = retries.backoff(attempts, found, result, failure, now);
+      if (backoff == CallRetries.NONE) {
+        return outcome(result, failure);
+      }
+      sleep(backoff, result);
+      now = environment.ticker().nanos();
+    }
+  }
+
+  private static BlockingAttempt begin(
+      Environment environment,
+      PolicySettings settings,
+      CallTraits traits,
+      Importance importance,
+      long now,
+      long end)
+      throws InterruptedException {
+    long waitNanos = settings.waitNanos(traits, importance, end - now);
+    if (waitNanos == 0) {
+      return new BlockingAttempt(
+          environment, settings, importance, ConcurrencyGate.REFUSED, now, end);
+    }
+    CompletableFuture<Integer> waiting = settings.gate().enqueue(importance, now);
+    try {
+      waiting.get(waitNanos, TimeUnit.NANOSECONDS);
+    } catch (TimeoutException | ExecutionException e) {
+      waiting.complete(ConcurrencyGate.REFUSED);
+    } catch (InterruptedException e) {
+      waiting.complete(ConcurrencyGate.REFUSED);
+      if (waiting.join() != ConcurrencyGate.REFUSED) {
+        settings.gate().cancel(environment.ticker().nanos());
+      }
+      throw e;
+    }
+    int granted = waiting.join();
+    if (granted == ConcurrencyGate.REFUSED) {
+      throw environment.refuse(CallRefusedException.Reason.TOO_MANY_CALLS);
+    }
+    return new BlockingAttempt(
+        environment, settings, importance, granted, environment.ticker().nanos(), end);
+  }
+
+  private static void sleep(long nanos, @Nullable Object held) throws InterruptedException {
+    try {
+      TimeUnit.NANOSECONDS.sleep(nanos);
+    } catch (InterruptedException e) {
+      HttpResponses.discard(held);
+      throw e;
+    }
+  }
+
+  /** Returns the result, or throws the failure if there is one. */
+  static <T extends @Nullable Object> T outcome(T result, @Nullable Throwable failure)
+      throws Exception {
+    return switch (failure) {
+      case null -> result;
+      case Exception exception -> throw exception;
+      case Error error -> throw error;
+      default -> throw new ExecutionException(failure);
+    };
+  }
+}

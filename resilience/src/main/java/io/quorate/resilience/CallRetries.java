@@ -1,0 +1,150 @@
+package io.quorate.resilience;
+
+import io.github.resilience4j.retry.Retry;
+import io.github.resilience4j.retry.RetryConfig;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether and when one call is retried: by the policy's settings, or by a resilience4j
+ * {@link Retry}, which then also publishes its events. Idempotence, the timeout, the server's
+ * pushback and the retry budget apply to both. Not thread-safe.
+ */
+final class CallRetries {
+  /** Returned instead of a backoff when the call is not retried. */
+  static final long NONE = -1;
+
+  private final Environment environment;
+  private final PolicySettings settings;
+  private final boolean idempotent;
+  private final long endNanos;
+  private Retry.@Nullable AsyncContext<@Nullable Object> sharedContext;
+
+  /** The server has asked for no attempt before this time. */
+  private long notBefore;
+
+  /**
+   * Creates the state of a call.
+   *
+   * @param endNanos the deadline of the whole call
+   */
+  CallRetries(
+      Environment environment,
+      PolicySettings settings,
+      boolean idempotent,
+      long now,
+      long endNanos) {
+    this.environment = environment;
+    this.settings = settings;
+    this.idempotent = idempotent;
+    this.endNanos = endNanos;
+    notBefore = now;
+  }
+
+  /** Records the delay that the server has asked for, if any. */
+  void notePushback(Classification classification, @Nullable Throwable failure, long now) {
+    long nanos = classification.delay().map(Duration::toNanos).orElse(0L);
+    String pushback = failure == null ? null : Failures.pushback(failure);
+    if (pushback != null) {
+      long millis = Math.min(Failures.pushbackMillis(pushback), Integer.MAX_VALUE);
+      nanos = Math.max(nanos, TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+    if (now + nanos - notBefore > 0) {
+      notBefore = now + nanos;
+    }
+  }
+
+  boolean isDelayed(long now) {
+    return notBefore - now > 0;
+  }
+
+  /**
+   * Returns the backoff before the next attempt in nanoseconds, or {@link #NONE}. An exception that
+   * is given up on is marked, so that enclosing policies do not retry it either.
+   *
+   * @param attempts the number of attempts so far
+   * @param failure null if the last attempt returned {@code result}
+   * @throws RuntimeException if resilience4j is configured to fail after the last attempt
+   */
+  long backoff(
+      int attempts,
+      Classification classification,
+      @Nullable Object result,
+      @Nullable Throwable failure,
+      long now) {
+    Retry shared = settings.sharedRetry();
+    boolean isRetryable =
+        shared == null
+            ? isRetryable(classification, failure)
+            : isRetryable(shared.getRetryConfig(), result, failure);
+    int attemptsMax =
+        shared == null ? settings.config().attempts() : shared.getRetryConfig().getMaxAttempts();
+    if (shared != null && (!isRetryable || attempts >= attemptsMax)) {
+      report(shared, result, failure);
+      if (failure == null) {
+        context(shared).onComplete();
+      }
+    }
+    if (!isRetryable || attemptsMax == 1 || !isAllowed(classification, failure)) {
+      return NONE;
+    }
+    notePushback(classification, failure, now);
+    if (attempts < attemptsMax && notBefore - endNanos < 0 && settings.budget().tryRetry(now)) {
+      long own =
+          shared == null
+              ? settings.backoff().pauseAfter(attempts, environment.seeds().getAsLong()).toNanos()
+              : TimeUnit.MILLISECONDS.toNanos(report(shared, result, failure));
+      if (own >= 0 && own < endNanos - now) {
+        environment.retried();
+        return Math.max(own, notBefore - now);
+      }
+      settings.budget().refund();
+    }
+    if (failure != null) {
+      GivenUpException.mark(failure, environment.policy(), attempts);
+    }
+    return NONE;
+  }
+
+  private boolean isRetryable(Classification classification, @Nullable Throwable failure) {
+    return switch (classification.retry()) {
+      case NEVER -> false;
+      case ALWAYS -> true;
+      case IF_LISTED ->
+          settings.retryOn().includes(classification.httpStatus())
+              || (failure != null && settings.retryOn().includes(failure));
+    };
+  }
+
+  private static boolean isRetryable(
+      RetryConfig config, @Nullable Object result, @Nullable Throwable failure) {
+    if (failure != null) {
+      return config.getExceptionPredicate().test(Failures.unwrap(failure));
+    }
+    Predicate<@Nullable Object> predicate = config.getResultPredicate();
+    return predicate != null && predicate.test(result);
+  }
+
+  private boolean isAllowed(Classification classification, @Nullable Throwable failure) {
+    if (failure == null) {
+      return idempotent;
+    }
+    return classification.retry() != Classification.Retry.NEVER
+        && !GivenUpException.isIn(failure)
+        && (idempotent || Failures.isBeforeService(failure));
+  }
+
+  /** Reports an attempt to resilience4j, and returns its backoff in milliseconds. */
+  private long report(Retry shared, @Nullable Object result, @Nullable Throwable failure) {
+    return failure == null ? context(shared).onResult(result) : context(shared).onError(failure);
+  }
+
+  private Retry.AsyncContext<@Nullable Object> context(Retry shared) {
+    if (sharedContext == null) {
+      sharedContext = shared.asyncContext();
+    }
+    return sharedContext;
+  }
+}
