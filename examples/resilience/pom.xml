@@ -18,6 +18,11 @@
       <version>0.1.0-SNAPSHOT</version>
     </dependency>
     <dependency>
+      <groupId>io.github.resilience4j</groupId>
+      <artifactId>resilience4j-all</artifactId>
+      <version>2.4.0</version>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <version>2.0.20</version>
@@ -63,7 +68,7 @@
         <configuration>
           <executable>java</executable>
           <arguments>
-            <argument>-Dorg.slf4j.simpleLogger.defaultLogLevel=warn</argument>
+            <argument>-Dorg.slf4j.simpleLogger.defaultLogLevel=error</argument>
             <!-- What it writes is deleted at the next run. -->
             <argument>-Djava.io.tmpdir=${project.build.directory}</argument>
             <argument>-classpath</argument>
