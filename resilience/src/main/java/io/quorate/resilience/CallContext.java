@@ -4,6 +4,7 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,14 @@ final class CallContext {
   private static final Metadata.Key<String> TIMEOUT =
       Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** The units of that header, in the order of {@link TimeUnit}. */
-  private static final String UNITS = "numSMH";
+  private static final Map<Character, TimeUnit> UNITS =
+      Map.of(
+          'n', TimeUnit.NANOSECONDS,
+          'u', TimeUnit.MICROSECONDS,
+          'm', TimeUnit.MILLISECONDS,
+          'S', TimeUnit.SECONDS,
+          'M', TimeUnit.MINUTES,
+          'H', TimeUnit.HOURS);
 
   static final long NO_TIMEOUT = Long.MAX_VALUE;
 
@@ -60,13 +67,13 @@ final class CallContext {
   /** Returns the timeout that the client has sent, or {@link #NO_TIMEOUT}. */
   static long timeoutNanos(Metadata headers) {
     String value = headers.get(TIMEOUT);
-    int unit =
-        value == null || value.isEmpty() ? -1 : UNITS.indexOf(value.charAt(value.length() - 1));
-    if (value == null || unit < 0) {
+    if (value == null || value.isEmpty()) {
       return NO_TIMEOUT;
     }
+    int digits = value.length() - 1;
+    TimeUnit unit = UNITS.get(value.charAt(digits));
     try {
-      return TimeUnit.values()[unit].toNanos(Long.parseLong(value, 0, value.length() - 1, 10));
+      return unit == null ? NO_TIMEOUT : unit.toNanos(Long.parseLong(value, 0, digits, 10));
     } catch (NumberFormatException malformed) {
       return NO_TIMEOUT; // gRPC rejects the call.
     }

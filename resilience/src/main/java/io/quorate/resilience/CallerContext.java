@@ -1,7 +1,6 @@
 package io.quorate.resilience;
 
 import io.grpc.Context;
-import io.opentelemetry.context.Scope;
 import java.lang.reflect.Method;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +22,9 @@ record CallerContext(
   void run(Runnable action) {
     Map<String, String> ownMdc = MDC.getCopyOfContextMap();
     Context ownGrpc = grpc.attach();
-    Scope scope = telemetry.makeCurrent();
-    try (scope) {
+    try {
       setMdc(mdc);
-      action.run();
+      telemetry.wrap(action).run();
     } finally {
       setMdc(ownMdc);
       grpc.detach(ownGrpc);

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** Replaces the outcome of a call by that of a {@link Fallback} if the service was unavailable. */
 record Fallbacks(ClassificationRules rules, PolicySettings settings) {
 
+  @SuppressWarnings("ReferenceEquality") // The fallback may return the very same response.
   <T extends @Nullable Object> T ofResult(T result, Fallback<? extends T> fallback)
       throws Exception {
     Classification found = rules.ofResult(result);

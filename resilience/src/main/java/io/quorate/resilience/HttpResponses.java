@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
  * by name, so that neither Spring nor the module {@code java.net.http} has to be present, and
  * Spring's are read by reflection, which works with every version and class loader.
  */
+@SuppressWarnings("ReferenceEquality") // Two of the classifiers are sentinels.
 final class HttpResponses {
   private static final Logger LOG = LoggerFactory.getLogger(HttpResponses.class);
   private static final String RETRY_AFTER = "Retry-After";

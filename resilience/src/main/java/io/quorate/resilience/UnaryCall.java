@@ -97,6 +97,7 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
     return new Attempted(calls.get()).begin(own, requireNonNull(request, "request"));
   }
 
+  @SuppressWarnings("ReferenceEquality") // Equal messages may belong to different attempts.
   private void deliver(@Nullable A message, @Nullable Throwable failure) {
     Listener<A> to = requireNonNull(listener, "listener");
     Object outcome = failure == null ? message : failure;

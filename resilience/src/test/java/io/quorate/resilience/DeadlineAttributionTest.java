@@ -7,6 +7,7 @@ import io.quorate.testkit.sim.SimWorld;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +30,7 @@ class DeadlineAttributionTest {
   }
 
   /** Makes calls one after another. */
-  private void call(int calls, Supplier<CompletableFuture<String>> service, Duration deadline) {
+  private void call(int calls, Supplier<CompletableFuture<String>> service, @Nullable Duration deadline) {
     for (int i = 0; i < calls; i++) {
       CompletableFuture<String> call = guard.call(service, Importance.NORMAL, deadline);
       while (!call.isDone()) {

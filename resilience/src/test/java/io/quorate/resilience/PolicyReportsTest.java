@@ -14,7 +14,6 @@ import io.opentelemetry.sdk.metrics.SdkMeterProvider;
 import io.opentelemetry.sdk.metrics.data.MetricData;
 import io.opentelemetry.sdk.testing.exporter.InMemoryMetricReader;
 import java.io.IOException;
-import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -133,7 +132,7 @@ class PolicyReportsTest {
 
     policy.report(OpenTelemetry.noop());
     assertThat(registry.get("quorate.resilience.limit").gauge().value()).isEqualTo(7);
-    Reference.reachabilityFence(later); // A gauge holds its policy weakly.
+    assertThat(later.status()).contains("at most 7"); // Keeps it alive: a gauge holds it weakly.
   }
 
   @Test

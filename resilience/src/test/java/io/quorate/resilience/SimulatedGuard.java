@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A policy or a server limit in virtual time. */
 interface SimulatedGuard {
@@ -17,7 +18,7 @@ interface SimulatedGuard {
    * @return fails with {@link CallRefusedException} if the call is rejected
    */
   CompletableFuture<String> call(
-      Supplier<CompletableFuture<String>> service, Importance importance, Duration deadline);
+      Supplier<CompletableFuture<String>> service, Importance importance, @Nullable Duration deadline);
 
   static PolicyRuntime runtime(SimWorld world, String config) {
     Environment environment =

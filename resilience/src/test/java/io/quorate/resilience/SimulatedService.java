@@ -120,7 +120,7 @@ final class SimulatedService {
       Call call = queue.remove();
       if (!call.isOver.get()) {
         busy++;
-        world.after(exponential(work.toNanos()), () -> finish(call));
+        world.after(exponential((double) work.toNanos()), () -> finish(call));
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.resilience;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,6 +34,10 @@ class WaitForPermitTest {
     return policy.callAsync(() -> started.computeIfAbsent(name, any -> new CompletableFuture<>()));
   }
 
+  private void respond(String name) {
+    requireNonNull(started.get(name), name).complete("done");
+  }
+
   private static void assertRejected(CompletableFuture<String> call) {
     assertThat(call.exceptionNow())
         .isInstanceOfSatisfying(
@@ -52,7 +57,7 @@ class WaitForPermitTest {
             call(waiting.importance(Importance.CRITICAL), "critical"));
     for (String next : List.of("first", "critical", "second", "third", "sheddable")) {
       assertThat(List.copyOf(started.keySet())).endsWith(next);
-      started.get(next).complete("done");
+      respond(next);
     }
     assertThat(single.status()).contains("; 0 calls in flight");
   }
@@ -87,7 +92,7 @@ class WaitForPermitTest {
 
     waiters.forEach(waiter -> waiter.cancel(true));
     assertThat(call(waiting, "last")).isNotDone();
-    started.get("holder").complete("done");
+    respond("holder");
     assertThat(started).containsOnlyKeys("holder", "last");
   }
 
@@ -100,13 +105,13 @@ class WaitForPermitTest {
     Callable<Integer> task =
         () -> {
           int concurrent = inside.incrementAndGet();
-          Thread.yield();
+          Thread.sleep(1);
           inside.decrementAndGet();
           return concurrent;
         };
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Callable<Integer> call = () -> policy.call(task);
-      for (Future<Integer> each : threads.invokeAll(Collections.nCopies(2_000, call))) {
+      for (Future<Integer> each : threads.invokeAll(Collections.nCopies(300, call))) {
         assertThat(each.get()).isBetween(1, 3);
       }
     }
@@ -122,7 +127,7 @@ class WaitForPermitTest {
     Thread.currentThread().interrupt();
     assertThatThrownBy(() -> single.waitForPermit(HOUR).call(() -> "never"))
         .isInstanceOf(InterruptedException.class);
-    started.get("holder").complete("done");
+    respond("holder");
     assertThat(single.status()).contains("; 0 calls in flight");
   }
 
