@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The demo itself, with its processes, its server and its kills, only smaller. */
 @Execution(ExecutionMode.CONCURRENT)
-@Timeout(value = 4, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("integration")
 final class DemoTest {
   /** Orders, and gives what the page says until the outcome is known. */

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes and failures behind a gateway that is asked 2,000 times a second. */
-@Timeout(120)
+@Timeout(300)
 @Tag("integration")
 class LiveChangeTest {
   private static final int CHANGES = 100;

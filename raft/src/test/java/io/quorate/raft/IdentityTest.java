@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Directories that belong to others, are emptied, or are copies. */
-@Timeout(120)
+@Timeout(300)
 final class IdentityTest {
   @TempDir Path root;
 

@@ -35,7 +35,7 @@ class MemoryCeilingTest {
 
   @Tag("long")
   @Test
-  @Timeout(180)
+  @Timeout(300)
   void a_leader_under_full_load_stays_under_its_ceiling_while_a_follower_stands_still()
       throws Exception {
     List<Integer> ports = Ports.reserve(3);

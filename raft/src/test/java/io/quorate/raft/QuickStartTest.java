@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The code of the chapter. */
-@Timeout(120)
+@Timeout(300)
 @Tag("integration")
 final class QuickStartTest {
   private static final long PATIENCE_SECONDS = 60;

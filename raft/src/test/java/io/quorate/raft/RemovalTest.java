@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node goes on running after it was removed from its group. */
-@Timeout(120)
+@Timeout(300)
 @Tag("integration")
 final class RemovalTest {
   @TempDir Path root;

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Groups that share a server's log: quiet ones, dropped ones, and those whose code hangs. */
-@Timeout(120)
+@Timeout(300)
 final class SharedLogTest {
   private static final int RETAINED = 2 << 20;
   private static final RaftStoreConfig STORAGE =

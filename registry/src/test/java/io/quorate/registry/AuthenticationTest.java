@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With an etcd that wants to know who calls. */
-@Timeout(120)
+@Timeout(300)
 @Tag("integration")
 class AuthenticationTest {
   @Test

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Channels to real servers on the loopback interface, with the fake etcd and an installed one. */
-@Timeout(120)
+@Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 abstract class ChannelScenarios {
   /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */

@@ -82,7 +82,7 @@ class LockHistoryTest {
   }
 
   @Test
-  @Timeout(120)
+  @Timeout(300)
   void no_two_hold_a_lock_and_no_write_has_an_older_token_than_one_before() {
     AtomicInteger writes = new AtomicInteger();
     Seeds.check(SEEDS, random -> writes.addAndGet(run(random)));

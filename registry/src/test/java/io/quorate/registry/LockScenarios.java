@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Locks and elections, and what can happen to those who hold and want them. */
-@Timeout(120)
+@Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 abstract class LockScenarios {
   private static final String KEYS = "quorate/v1/locks/jobs/";

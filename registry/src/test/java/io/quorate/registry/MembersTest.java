@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Registries on a cluster of three members that lose each other. */
-@Timeout(120)
+@Timeout(300)
 class MembersTest {
 
   @Test

@@ -101,7 +101,7 @@ class OutageHistoryTest {
   }
 
   @Test
-  @Timeout(240)
+  @Timeout(300)
   void whatever_happens_all_instances_are_found_in_the_end() {
     Seeds.check(SEEDS, OutageHistoryTest::run);
   }

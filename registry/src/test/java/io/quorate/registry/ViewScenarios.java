@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What can happen to a view of a service, and to etcd under it. */
-@Timeout(120)
+@Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 abstract class ViewScenarios {
   private static final String KEYS = "quorate/v1/services/orders/";

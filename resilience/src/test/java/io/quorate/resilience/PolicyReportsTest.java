@@ -126,11 +126,13 @@ class PolicyReportsTest {
   void gauges_are_those_of_the_policy_that_was_reported_last() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     PolicyMeters.report(policy, registry);
-    PolicyMeters.report(Policy.of("stock", PolicyConfig.parse("limitMin=7, limitMax=7")), registry);
+    Policy later = Policy.of("stock", PolicyConfig.parse("limitMin=7, limitMax=7"));
+    PolicyMeters.report(later, registry);
     assertThat(registry.get("quorate.resilience.limit").gauge().value()).isEqualTo(7);
 
     policy.report(OpenTelemetry.noop());
     assertThat(registry.get("quorate.resilience.limit").gauge().value()).isEqualTo(7);
+    assertThat(later.status()).contains("at most 7"); // Keeps it alive: a gauge holds it weakly.
   }
 
   @Test

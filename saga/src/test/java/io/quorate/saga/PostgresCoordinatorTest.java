@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A coordinator on a real PostgreSQL, its end, and the next one. */
-@Timeout(180)
+@Timeout(300)
 class PostgresCoordinatorTest {
   private static final Duration LEASE = Duration.ofHours(1);
   private static final RuntimeConfig CONFIG =

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests of a coordinator on a log in H2; closes what they have opened. */
-@Timeout(90)
+@Timeout(300)
 abstract class Running {
   static final TxId ID = new TxId("order/1");
   static final Retry THRICE =

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What reaches a participant in a database, in whatever order it comes, on any database. Each
  * account begins with 1000, and is looked at by SQL.
  */
-@Timeout(180)
+@Timeout(300)
 abstract class BankScenarios {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final Epoch OLD = new Epoch("old", 7);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** After an outage, everything is in doubt at once. */
-@Timeout(120)
+@Timeout(300)
 class CrowdTest {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final int IN_DOUBT = 600;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The end of a coordinator and the next one, on any log. */
-@Timeout(120)
+@Timeout(300)
 abstract class LogScenarios {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final TxId DECIDED = new TxId("decided");

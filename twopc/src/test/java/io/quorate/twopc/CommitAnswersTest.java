@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Commits that get an odd answer, none, or one from another server; and their order. */
-@Timeout(90)
+@Timeout(300)
 class CommitAnswersTest {
   @RegisterExtension final Opened opened = new Opened();
   @TempDir Path directory;

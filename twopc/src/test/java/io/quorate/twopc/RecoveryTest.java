@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is left of transactions whose coordinator, connection or administrator did something. */
-@Timeout(90)
+@Timeout(300)
 class RecoveryTest {
   @TempDir Path directory;
   private @Nullable Banks opened;

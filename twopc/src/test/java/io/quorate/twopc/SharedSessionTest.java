@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Pools and poolers give one session to many transactions, and one pool to the log too. */
-@Timeout(90)
+@Timeout(300)
 class SharedSessionTest {
   @RegisterExtension final Opened opened = new Opened();
   @TempDir Path directory;

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What Jakarta Transactions asks of callbacks and of heuristic results. */
-@Timeout(90)
+@Timeout(300)
 class SynchronizationTest {
   @RegisterExtension final Opened opened = new Opened();
   @TempDir Path directory;

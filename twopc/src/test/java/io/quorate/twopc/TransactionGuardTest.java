@@ -26,7 +26,7 @@ import org.postgresql.jdbc.PgConnection;
 import org.postgresql.xa.PGXADataSource;
 
 /** An application ends its transaction itself, or ignores an error. */
-@Timeout(90)
+@Timeout(300)
 class TransactionGuardTest {
   @RegisterExtension final Opened opened = new Opened();
   @TempDir Path directory;

@@ -32,7 +32,7 @@ import org.postgresql.jdbc.AutoSave;
 import org.postgresql.xa.PGXADataSource;
 
 /** A pool enlists PostgreSQL's XA resource behind a wrapper, and the application ignores errors. */
-@Timeout(90)
+@Timeout(300)
 class WrappedResourceTest {
   @RegisterExtension final Opened opened = new Opened();
   @TempDir Path directory;

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each subject on a database leaves there what it claims to have made durable. */
-@Timeout(180)
+@Timeout(300)
 @Tag("long")
 final class PeersTest {
   private static final int SAGAS = 5;

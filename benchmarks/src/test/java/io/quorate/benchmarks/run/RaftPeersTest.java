@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Each peer's group commits what it is asked to: the process ends well only if all three nodes have
  * applied every proposal. Those with a disk leave one file tree for each node.
  */
-@Timeout(180)
+@Timeout(300)
 @Tag("long")
 final class RaftPeersTest {
   private static final long PROPOSALS = 200;

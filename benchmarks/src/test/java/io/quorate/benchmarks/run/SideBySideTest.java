@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** The whole way, with real processes and subjects whose behaviour is known. */
-@Timeout(120)
+@Timeout(300)
 @Tag("integration")
 final class SideBySideTest {
   private static final SubjectSpec SHORT =

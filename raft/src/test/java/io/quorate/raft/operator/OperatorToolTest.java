@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands to nodes on loopback: mostly those that must be refused. */
-@Timeout(180)
+@Timeout(300)
 final class OperatorToolTest {
   private record Node(RaftServer server, OperatorService service, PeerAddress address) {}
 

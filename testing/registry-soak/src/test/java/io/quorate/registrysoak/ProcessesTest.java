@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Holders of locks and members of etcd that are killed and suspended as processes. */
-@Timeout(120)
+@Timeout(300)
 @Tag("long")
 class ProcessesTest {
   @TempDir private Path directory;

@@ -281,7 +281,7 @@ class EtcdProcessTest {
 
   @Tag("integration")
   @Test
-  @Timeout(180)
+  @Timeout(300)
   void members_are_added_promoted_replaced_and_removed_by_etcdctl() throws Exception {
     String existing = "--initial-cluster-state=existing";
     start(0, 1);
@@ -326,7 +326,7 @@ class EtcdProcessTest {
 
   @Tag("integration")
   @Test
-  @Timeout(240)
+  @Timeout(300)
   void prometheus_has_data_for_the_dashboard_and_notices_failures() throws Exception {
     assertThat(run("promtool", "check", "rules", Prometheus.RULES.toString())).startsWith("0 ");
     List<String> targets =

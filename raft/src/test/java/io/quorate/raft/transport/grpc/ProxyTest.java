@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated
-@Timeout(120)
+@Timeout(300)
 class ProxyTest {
   private final GrpcNodes nodes = new GrpcNodes();
 

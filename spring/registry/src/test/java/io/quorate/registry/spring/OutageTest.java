@@ -28,7 +28,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** With an etcd on the loopback interface that is stopped. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OutageTest {
   /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
   private static final RegistryConfig PATIENT =

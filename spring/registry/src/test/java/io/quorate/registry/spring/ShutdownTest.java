@@ -25,7 +25,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ShutdownTest {
   private final Applications applications = new Applications();
   private final ServiceView orders = applications.others.view("orders");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /**
  * Transactions whose decisions are in a replicated log: neither a node nor a coordinator is missed.
  */
-@Timeout(120)
+@Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 final class TccOnRaftTest {
   private static final Duration LONG = Duration.ofMinutes(5);

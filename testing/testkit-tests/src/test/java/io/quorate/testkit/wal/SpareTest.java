@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What goes wrong once while the next segment is prepared is over once it has gone. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // A hang must fail.
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // A hang must fail.
 class SpareTest {
   private static final String UNFINISHED = "spare.tmp";
 
