@@ -112,7 +112,7 @@ public final class Registry implements AutoCloseable {
             Objects.requireNonNullElse(config.telemetry(), OpenTelemetry.noop()),
             runtime.ticker,
             registrations);
-    client = new EtcdClient(loop, channels, user, config.timeout(), metrics);
+    client = new EtcdClient(loop, channels, members, user, config.timeout(), metrics);
     watches = new Watches(loop, client, config.silence());
     views = new SharedViews(loop, config, runtime, metrics);
     lease =

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** All on the thread of the test. */
+/** Runs everything on the thread of the test, with an etcd that behaves as current releases do. */
 final class VirtualWorld extends World {
   private static final Duration STEP = Duration.ofMillis(10);
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -69,7 +69,7 @@ final class VirtualWorld extends World {
     return new Registry(
         config,
         List.of(),
-        List.of(ClientInterceptors.intercept(member, faults)),
+        List.of(ClientInterceptors.intercept(member, new CurrentEtcd(), faults)),
         null,
         new Registry.Surroundings(
             time.timers(),

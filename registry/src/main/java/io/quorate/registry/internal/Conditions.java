@@ -31,6 +31,11 @@ public final class Conditions {
     return createdIn(key, 0).toBuilder().setResult(Compare.CompareResult.GREATER).build();
   }
 
+  /** A key is attached to a lease. */
+  public static Compare under(ByteString key, long lease) {
+    return Compare.newBuilder().setKey(key).setTarget(CompareTarget.LEASE).setLease(lease).build();
+  }
+
   /** A key has a value. */
   public static Compare has(ByteString key, ByteString value) {
     return Compare.newBuilder().setKey(key).setTarget(CompareTarget.VALUE).setValue(value).build();

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +53,12 @@ public final class KeyMirror implements AutoCloseable {
 
     /** Whether the copy follows etcd from now on; also told when the first reading fails. */
     void live(boolean isLive);
+
+    /**
+     * Reports that reading the keys has failed repeatedly, and on every member. Called after each
+     * further failure.
+     */
+    default void unreadable() {}
   }
 
   private final EventLoop loop;
@@ -125,6 +132,11 @@ public final class KeyMirror implements AutoCloseable {
     return isLive;
   }
 
+  /** Returns the addresses and reasons of etcd's current failures; any thread. */
+  public Optional<String> failures() {
+    return client.failures();
+  }
+
   private void read() {
     var unused =
         list(prefix, 0, false, emptyKeys())
@@ -134,10 +146,14 @@ public final class KeyMirror implements AutoCloseable {
                     return;
                   }
                   if (failed != null) {
+                    readLater();
                     if (revision == 0) {
                       listener.live(false);
                     }
-                    readLater();
+                    // One member that is down, or one slow connection, is not an outage.
+                    if (failures >= Math.max(2, client.members())) {
+                      listener.unreadable();
+                    }
                   } else {
                     failures = 0;
                     replace(listed);

@@ -96,7 +96,8 @@ class EtcdClientTest {
     SimWorld world = new SimWorld(1);
     EventLoop loop = new EventLoop(world.timers(), world.ticker(), 1);
     EtcdClient client =
-        new EtcdClient(loop, List.of(new Waiting()), null, Duration.ofSeconds(1), Reports.NONE);
+        new EtcdClient(
+            loop, List.of(new Waiting()), List.of(), null, Duration.ofSeconds(1), Reports.NONE);
     assertThat(client.call(KVGrpc.getRangeMethod(), RangeRequest.getDefaultInstance()))
         .isCompletedExceptionally();
   }
@@ -107,7 +108,8 @@ class EtcdClientTest {
     Waiting channel = new Waiting();
     EventLoop loop = new EventLoop(world.timers(), world.ticker(), 1);
     EtcdClient client =
-        new EtcdClient(loop, List.of(channel), null, Duration.ofSeconds(1), Reports.NONE);
+        new EtcdClient(
+            loop, List.of(channel), List.of(), null, Duration.ofSeconds(1), Reports.NONE);
     assertThat(client.member()).isCompleted();
     assertThat(client.member()).isCompleted();
     assertThat(channel.resets).isEqualTo(1);

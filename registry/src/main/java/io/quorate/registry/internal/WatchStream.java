@@ -1,0 +1,252 @@
+package io.quorate.registry.internal;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.quorate.core.time.Timers;
+import io.quorate.etcd.api.WatchCancelRequest;
+import io.quorate.etcd.api.WatchCreateRequest;
+import io.quorate.etcd.api.WatchGrpc;
+import io.quorate.etcd.api.WatchProgressRequest;
+import io.quorate.etcd.api.WatchRequest;
+import io.quorate.etcd.api.WatchResponse;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One watch stream to one member, with a heartbeat that detects a member that hangs.
+ *
+ * <p>The heartbeat asks for a watcher on an empty range, which every etcd rejects immediately and
+ * without keeping any state. A progress request would not do: since 3.4.38, 3.5.22 and 3.6.2, etcd
+ * ignores it while a watcher of the stream starts above the store's revision, which is the normal
+ * state of a watcher until the next write. Starting watchers one revision earlier would avoid that,
+ * but etcd serves a watcher from the past only in a periodic task, which would delay the handover
+ * of a lock by up to 100 ms.
+ *
+ * <p>Heartbeats are also sent while events arrive. If they started only once the stream became
+ * idle, the JVM would then discard and recompile the transport code that it had optimized for a
+ * connection that only receives, which costs more CPU than many minutes of heartbeats.
+ *
+ * <p>Used on the {@link EventLoop}.
+ */
+final class WatchStream extends ClientCall.Listener<WatchResponse> {
+  /** Successful unary requests postpone the heartbeat, to at most this many times the silence. */
+  private static final int POSTPONEMENT_MAX = 4;
+
+  /** The id under which heartbeats are sent; those of real watchers count up from 1. */
+  private static final long HEARTBEAT_ID = Long.MAX_VALUE;
+
+  private static final WatchRequest PROGRESS =
+      WatchRequest.newBuilder()
+          .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+          .build();
+
+  /** Receives the responses of a stream, and its end. Not called after the stream has ended. */
+  interface Owner {
+    /** Handles a response for a watcher. */
+    void received(WatchResponse response);
+
+    /** etcd has rejected a watcher, and the stream has ended. */
+    void rejected(long watcher, String why);
+
+    /** The stream has failed. */
+    void failed();
+
+    /** The stream has ended because it has no watchers. */
+    void unused();
+  }
+
+  private final EventLoop loop;
+  private final EtcdClient client;
+  private final EtcdClient.Member member;
+  private final Duration silence;
+  private final long intervalNanos;
+  private final Owner owner;
+  private final ClientCall<WatchRequest, WatchResponse> call;
+  private final Map<Long, WatchCreateRequest> watchers = new LinkedHashMap<>();
+
+  /** The ids of the creations without a response yet; etcd responds in order. */
+  private final Deque<Long> creating = new ArrayDeque<>();
+
+  /** Built once, for the key of the first watcher: the user is permitted to read that. */
+  private @Nullable WatchRequest heartbeat;
+
+  private Timers.Timer timer = () -> {};
+  private long heartbeatNanos;
+  private boolean isAwaitingResponse;
+
+  /** The member's revision, as of the last rejected heartbeat. */
+  private long revision;
+
+  private boolean isTokenExpired;
+  private boolean isEnded;
+
+  /**
+   * Creates a stream that is not started yet.
+   *
+   * @param silence the longest time for which a hanging member goes unnoticed
+   */
+  WatchStream(
+      EventLoop loop, EtcdClient client, EtcdClient.Member member, Duration silence, Owner owner) {
+    this.loop = loop;
+    this.client = client;
+    this.member = member;
+    this.silence = silence;
+    this.owner = owner;
+    intervalNanos = silence.toNanos() / 3 * 2;
+    // Events are handled on the transport's thread, which saves waking another one.
+    call =
+        member
+            .channel()
+            .newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withExecutor(Runnable::run));
+  }
+
+  void start() {
+    heartbeatNanos = loop.nanos();
+    call.start(this, new Metadata());
+    call.request(1);
+    checkAfter(intervalNanos);
+  }
+
+  void create(WatchCreateRequest watcher) {
+    watchers.put(watcher.getWatchId(), watcher);
+    creating.add(watcher.getWatchId());
+    call.sendMessage(WatchRequest.newBuilder().setCreateRequest(watcher).build());
+  }
+
+  void cancel(long watcher) {
+    watchers.remove(watcher);
+    call.sendMessage(
+        WatchRequest.newBuilder()
+            .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(watcher))
+            .build());
+  }
+
+  /** Ends the stream without calling its owner. */
+  void end(String why) {
+    isEnded = true;
+    timer.cancel();
+    call.cancel(why, null);
+  }
+
+  private void checkAfter(long nanos) {
+    timer = loop.after(Duration.ofNanos(nanos), this::check);
+  }
+
+  private void check() {
+    long now = loop.nanos();
+    long sinceHeartbeat = now - heartbeatNanos;
+    long untilDue =
+        Math.min(
+            intervalNanos - Math.min(sinceHeartbeat, now - client.answeredNanos()),
+            POSTPONEMENT_MAX * silence.toNanos() - sinceHeartbeat);
+    if (isAwaitingResponse) {
+      end("silent");
+      fail(Status.UNAVAILABLE.withDescription("the watch stream was silent for " + silence));
+    } else if (untilDue > 0) {
+      checkAfter(untilDue);
+    } else if (watchers.isEmpty()) {
+      end("no watchers");
+      owner.unused();
+    } else {
+      heartbeatNanos = now;
+      isAwaitingResponse = true;
+      sendHeartbeat();
+      checkAfter(silence.toNanos() - intervalNanos);
+    }
+  }
+
+  private void sendHeartbeat() {
+    if (!creating.isEmpty()) {
+      return; // The outstanding response serves as the heartbeat's.
+    }
+    // etcd logs a warning for each creation with an expired token, but not for a progress request.
+    if (isTokenExpired
+        && watchers.values().stream().allMatch(each -> each.getStartRevision() <= revision)) {
+      call.sendMessage(PROGRESS);
+      return;
+    }
+    if (heartbeat == null) {
+      ByteString key = watchers.values().iterator().next().getKey();
+      WatchCreateRequest.Builder empty =
+          WatchCreateRequest.newBuilder().setWatchId(HEARTBEAT_ID).setKey(key).setRangeEnd(key);
+      heartbeat = WatchRequest.newBuilder().setCreateRequest(empty).build();
+    }
+    creating.add(HEARTBEAT_ID);
+    call.sendMessage(heartbeat);
+  }
+
+  @Override
+  public void onMessage(WatchResponse response) {
+    loop.execute(
+        () -> {
+          if (!isEnded) {
+            receive(response);
+          }
+        });
+    call.request(1);
+  }
+
+  private void receive(WatchResponse response) {
+    // A watcher whose creation has no response is stale, however many events the others get.
+    if (response.getCreated() || creating.isEmpty() || creating.getLast() == HEARTBEAT_ID) {
+      isAwaitingResponse = false;
+    }
+    Long created = response.getCreated() ? creating.poll() : null;
+    if (created == null) {
+      forward(response);
+    } else if (created == HEARTBEAT_ID) {
+      revision = response.getHeader().getRevision();
+      isTokenExpired = !response.getCancelReason().contains("range is empty");
+    } else if (response.getCanceled() && response.getCompactRevision() == 0) {
+      reject(created, response.getCancelReason());
+    } else {
+      client.succeeded(member, WatchGrpc.getWatchMethod());
+      forward(response);
+    }
+  }
+
+  private void forward(WatchResponse response) {
+    if (response.getCanceled()) {
+      watchers.remove(response.getWatchId());
+    }
+    owner.received(response);
+  }
+
+  /** A stream keeps the token with which it was opened, so a new token needs a new stream. */
+  private void reject(long watcher, String why) {
+    Status status = Status.UNAUTHENTICATED.withDescription("watch: " + why);
+    end(why);
+    client.dropExpiredToken(member, status);
+    client.failed(member, WatchGrpc.getWatchMethod(), status);
+    owner.rejected(watcher, why);
+  }
+
+  /** A stream that etcd closes with OK has failed too: it delivers no further events. */
+  @Override
+  public void onClose(Status status, Metadata trailers) {
+    loop.execute(
+        () -> {
+          if (!isEnded) {
+            isEnded = true;
+            timer.cancel();
+            fail(
+                status.isOk()
+                    ? Status.UNAVAILABLE.withDescription("etcd has closed the watch stream")
+                    : status);
+          }
+        });
+  }
+
+  private void fail(Status status) {
+    client.dropExpiredToken(member, status);
+    client.failed(member, WatchGrpc.getWatchMethod(), status);
+    owner.failed();
+  }
+}
