@@ -24,7 +24,8 @@ public final class DiscoveryReport {
           DiscoveryMetric.REGISTER_P99,
           DiscoveryMetric.END_P50,
           DiscoveryMetric.END_P99,
-          DiscoveryMetric.STEADY_REQUESTS);
+          DiscoveryMetric.STEADY_REQUESTS,
+          DiscoveryMetric.STEADY_CPU);
 
   private static final List<String> NOT_EQUAL =
       List.of(
@@ -41,9 +42,9 @@ public final class DiscoveryReport {
           "To end an instance, Quorate first marks it as draining, which is what consumers react"
               + " to, and then deletes its key; with jetcd alone the lease is revoked; Curator"
               + " deletes the node.",
-          "Quorate also watches the key of each instance, to write it again if it is lost, and asks"
-              + " a watch stream on which nothing arrives for a sign of life. With jetcd alone an"
-              + " application has neither.",
+          "Quorate also watches the key of each instance, to write it again if it is lost. Its"
+              + " consumers send a heartbeat every 2 s, to notice a hanging etcd within 3 s, which"
+              + " is most of their idle CPU time. With jetcd alone an application has neither.",
           "ZooKeeper is Curator's testing server: a single server that fsyncs its log, in a JVM"
               + " that is as young as the run. It has connections instead of streams. etcd is a"
               + " single node with its defaults.",

@@ -125,7 +125,7 @@ public final class DiscoveryRun {
     for (int i = 0; i < restarts; i++) {
       all.add(trial.restart());
     }
-    Cpu used = Cpu.of(trial, server).since(before);
+    Used used = Cpu.of(trial, server).since(before);
     double[] registered = sorted(all, DiscoveryTrial.Restart::registeredNanos);
     double[] ended = sorted(all, DiscoveryTrial.Restart::endedNanos);
     figures.put(DiscoveryMetric.REGISTER_P50, percentile(registered, 50));
@@ -150,7 +150,7 @@ public final class DiscoveryRun {
     trial.rest(plan.steady());
     DiscoveryServer.Traffic traffic = server.traffic();
     double minutes = (System.nanoTime() - beganNanos) / 60e9;
-    Cpu used = Cpu.of(trial, server).since(before);
+    Used used = Cpu.of(trial, server).since(before);
     figures.put(
         DiscoveryMetric.STEADY_REQUESTS,
         (traffic.requests() - trafficBefore.requests()) / plan.instances() / minutes);
@@ -159,22 +159,26 @@ public final class DiscoveryRun {
     figures.put(DiscoveryMetric.STEADY_SERVER_CPU, millis(used.server) / minutes);
   }
 
-  /** Processor time of all consumers and of the server. */
-  private record Cpu(Duration consumers, Duration server) {
-    static Cpu of(DiscoveryTrial trial, DiscoveryServer server) {
-      return new Cpu(
-          trial.consumers().stream().map(Cpu::of).reduce(Duration.ZERO, Duration::plus),
-          of(server.process()));
+  /** The CPU time of all consumers and of the server at one moment. */
+  private record Cpu(List<ProcessCpu> consumers, ProcessCpu server) {
+    static Cpu of(DiscoveryTrial trial, DiscoveryServer server) throws IOException {
+      List<ProcessCpu> consumers = new ArrayList<>();
+      for (ProcessHandle each : trial.consumers()) {
+        consumers.add(ProcessCpu.of(each));
+      }
+      return new Cpu(consumers, ProcessCpu.of(server.process()));
     }
 
-    private static Duration of(ProcessHandle process) {
-      return process.info().totalCpuDuration().orElse(Duration.ZERO);
-    }
-
-    Cpu since(Cpu earlier) {
-      return new Cpu(consumers.minus(earlier.consumers), server.minus(earlier.server));
+    Used since(Cpu earlier) {
+      Duration sum = Duration.ZERO;
+      for (int i = 0; i < consumers.size(); i++) {
+        sum = sum.plus(consumers.get(i).since(earlier.consumers.get(i)));
+      }
+      return new Used(sum, server.since(earlier.server));
     }
   }
+
+  private record Used(Duration consumers, Duration server) {}
 
   private static double millis(Duration time) {
     return time.toNanos() / 1e6;

@@ -124,6 +124,10 @@ final class DiscoveryRunTest {
     Report report = DiscoveryReport.of(ours, true, Machine.here(work), Instant.EPOCH, measured);
     ResultFormat.check(Files.readString(ReportFile.write(work, report)));
     assertThat(report.ratios()).isNotEmpty().allMatch(each -> each.name().startsWith(ours + " / "));
+    assertThat(report.ratios())
+        .filteredOn(each -> each.name().endsWith(", idleCpu@steady"))
+        .hasSize(2)
+        .allSatisfy(each -> assertThat(each.value()).isPositive().isFinite());
     assertThat(ReportTable.of(report)).contains("\nregister  ", "p99 ms", "\nsteady  ");
   }
 
