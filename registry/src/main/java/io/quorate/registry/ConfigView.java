@@ -3,6 +3,7 @@ package io.quorate.registry;
 import com.google.protobuf.ByteString;
 import io.quorate.registry.internal.EventLoop;
 import io.quorate.registry.internal.KeyMirror;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -11,12 +12,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows a configuration as one value, and follows it. Entries that were changed together arrive
- * together. If they are not valid, or etcd is away, the last valid value stays.
+ * A configuration as one value that follows etcd. Entries that were changed together arrive
+ * together. If they are invalid, or etcd is unavailable, the last valid value stays in use.
+ *
+ * <p>With {@link RegistryConfig#directory}, the last valid entries are cached on disk. A process
+ * that starts while etcd is unavailable, or while the entries in etcd are invalid, uses the cached
+ * ones.
  *
  * <p><b>Threads.</b> All methods may be called by any thread; none waits for etcd.
  *
@@ -26,10 +32,12 @@ public final class ConfigView<T> implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ConfigView.class);
 
   private final EventLoop loop;
+  private final InstantSource clock;
   private final String name;
-  private final int prefixBytes;
+  private final ByteString prefix;
   private final ConfigReader<T> reader;
   private final KeyMirror mirror;
+  private final @Nullable CacheFile<SavedConfig> file;
   private final Executor executor;
   private final Listeners<ConfigSnapshot<T>> listeners;
   private final Results results;
@@ -37,24 +45,37 @@ public final class ConfigView<T> implements AutoCloseable {
   private final CompletableFuture<ConfigSnapshot<T>> first = new CompletableFuture<>();
   private volatile ConfigSnapshot<T> current =
       new ConfigSnapshot<>(Optional.empty(), 0, Optional.empty());
+  private volatile Freshness freshness = new Freshness.Unknown();
 
-  /** Ends with the last read that was begun. Each change is read: any may be the last valid one. */
+  /** Whether the mirror was last reported to be behind etcd. */
+  private boolean isDisconnected;
+
+  /**
+   * The chain of tasks that call the reader and use the file, one at a time. Every change is read,
+   * because any of them may be the last valid one.
+   */
   private CompletableFuture<Void> reads = CompletableFuture.completedFuture(null);
+
+  /** Whether the file has been loaded, or is outdated by valid entries; used by {@link #reads}. */
+  private boolean isFileObsolete;
 
   ConfigView(
       EventLoop loop,
-      Executor executor,
+      Registry.Surroundings runtime,
       String name,
-      int prefixBytes,
+      ByteString prefix,
       ConfigReader<T> reader,
       Function<KeyMirror.Listener, KeyMirror> mirrors,
+      @Nullable CacheFile<SavedConfig> file,
       Consumer<ConfigView<T>> closed) {
     this.loop = loop;
     this.name = name;
-    this.prefixBytes = prefixBytes;
+    this.prefix = prefix;
     this.reader = reader;
-    this.executor = executor;
+    this.file = file;
     this.closed = closed;
+    clock = runtime.clock();
+    executor = runtime.executor();
     listeners = new Listeners<>(executor);
     results = new Results(loop, executor);
     mirror = mirrors.apply(new Follower());
@@ -64,51 +85,106 @@ public final class ConfigView<T> implements AutoCloseable {
     mirror.begin();
   }
 
-  /** The configuration as it is known now. */
+  /** Returns the configuration as it is known now, from etcd or from the cache. */
   public ConfigSnapshot<T> current() {
     return current;
   }
 
-  /** Completes with the first snapshot that was read from etcd. */
+  /** Returns whether {@link #current} follows etcd, is stale, or was loaded from the cache. */
+  public Freshness freshness() {
+    return freshness;
+  }
+
+  /**
+   * Completes with the first snapshot that was read from etcd. A cached one does not complete it;
+   * {@link #current} and {@link #onChange} return that too.
+   */
   public CompletableFuture<ConfigSnapshot<T>> first() {
     return results.of(first);
   }
 
   /**
-   * Calls a listener with the present snapshot and after each change; one that is slower than the
-   * changes gets only the latest.
+   * Calls a listener with the current snapshot, as soon as there is one, and after each change. A
+   * listener that is slower than the changes gets only the latest.
    *
-   * @return ends the calls
+   * @return removes the listener
    */
   public AutoCloseable onChange(Consumer<? super ConfigSnapshot<T>> listener) {
-    return listeners.add(loop, listener, () -> first.isDone() ? current : null);
+    return listeners.add(
+        loop, listener, () -> freshness instanceof Freshness.Unknown ? null : current);
   }
 
-  /** Runs where listeners do: the reader is a user's, and may take long. */
+  /** Runs off the event loop: the reader is the application's code, and the disk may be slow. */
   private void read(long revision, Map<String, String> entries) {
-    ConfigSnapshot<T> found;
+    ConfigSnapshot<T> found = parse(revision, entries);
+    if (found.rejected().isPresent()) {
+      loadFile();
+    } else if (file != null) {
+      isFileObsolete = true;
+      file.write(
+          new SavedConfig(
+              SavedConfig.VERSION, prefix.toStringUtf8(), clock.instant(), revision, entries));
+    }
+    loop.execute(() -> publish(found, revision));
+  }
+
+  private ConfigSnapshot<T> parse(long revision, Map<String, String> entries) {
     try {
-      found = new ConfigSnapshot<>(Optional.of(reader.read(entries)), revision, Optional.empty());
+      // The reader gets a copy, so that it cannot change what is cached.
+      T value = reader.read(new TreeMap<>(entries));
+      return new ConfigSnapshot<>(Optional.of(value), revision, Optional.empty());
     } catch (Exception | Error invalid) {
       log.error("registry.config.rejected name={} revision={}", name, revision, invalid);
-      found =
-          new ConfigSnapshot<>(
-              Optional.empty(), revision, Optional.of(String.valueOf(invalid.getMessage())));
+      return new ConfigSnapshot<>(
+          Optional.empty(), revision, Optional.of(String.valueOf(invalid.getMessage())));
     }
-    ConfigSnapshot<T> next = found;
-    loop.execute(() -> publish(next));
   }
 
-  /**
-   * The last valid value is known only here: one that was read just before may still be on its way.
-   */
-  private void publish(ConfigSnapshot<T> found) {
+  private void loadFile() {
+    if (file == null || isFileObsolete) {
+      return;
+    }
+    isFileObsolete = true;
+    SavedConfig saved = file.read().orElse(null);
+    if (saved == null || !saved.prefix().equals(prefix.toStringUtf8())) {
+      return;
+    }
+    ConfigSnapshot<T> found = parse(saved.revision(), saved.entries());
+    if (found.value().isPresent()) {
+      log.warn("registry.config.cached name={} saved={}", name, saved.at());
+      loop.execute(
+          () -> {
+            current = found;
+            freshness = new Freshness.Saved(saved.at());
+            listeners.tell(found);
+          });
+    }
+  }
+
+  /** Only the loop knows the last valid value: one that was just read may still be queued. */
+  private void publish(ConfigSnapshot<T> found, long revision) {
     current =
         found.rejected().isEmpty()
             ? found
             : new ConfigSnapshot<>(current.value(), current.revision(), found.rejected());
+    freshness = freshnessAt(revision);
     first.complete(current);
     listeners.tell(current);
+  }
+
+  private Freshness freshnessAt(long revision) {
+    return isDisconnected
+        ? new Freshness.Stale(revision, clock.instant())
+        : new Freshness.Live(revision);
+  }
+
+  private void connected(boolean isLive) {
+    isDisconnected = !isLive;
+    if (freshness instanceof Freshness.Live live) {
+      freshness = freshnessAt(live.revision());
+    } else if (freshness instanceof Freshness.Stale stale && isLive) {
+      freshness = freshnessAt(stale.revision());
+    }
   }
 
   private final class Follower implements KeyMirror.Listener {
@@ -120,18 +196,23 @@ public final class ConfigView<T> implements AutoCloseable {
           .forEach(
               (key, value) ->
                   entries.put(
-                      key.substring(prefixBytes).toStringUtf8(), value.getValue().toStringUtf8()));
+                      key.substring(prefix.size()).toStringUtf8(),
+                      value.getValue().toStringUtf8()));
       long revision = mirror.revision();
       reads = reads.thenRunAsync(() -> read(revision, entries), executor);
     }
 
     @Override
     public void live(boolean isLive) {
-      // The last valid value stays.
+      if (mirror.revision() > 0) {
+        connected(isLive);
+      } else {
+        reads = reads.thenRunAsync(ConfigView.this::loadFile, executor);
+      }
     }
   }
 
-  /** Ends the view; its listeners are not called any more. Idempotent. */
+  /** Closes the view; it keeps its value, and its listeners are not called any more. Idempotent. */
   @Override
   public void close() {
     closed.accept(this);
@@ -139,6 +220,7 @@ public final class ConfigView<T> implements AutoCloseable {
     loop.execute(
         () -> {
           mirror.close();
+          connected(false);
           first.completeExceptionally(new IllegalStateException("view: closed"));
         });
   }

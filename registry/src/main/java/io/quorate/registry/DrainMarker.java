@@ -25,6 +25,6 @@ record DrainMarker(String status) {
    * @throws IllegalArgumentException if there is no such status
    */
   Instance.Status order() {
-    return Instance.Status.valueOf(status);
+    return Instance.parseStatus(status);
   }
 }

@@ -35,6 +35,10 @@ public final class HeldLock implements AutoCloseable {
     this.leave = leave;
   }
 
+  WaitQueue place() {
+    return place;
+  }
+
   /** The fencing token: greater than that of all who held the lock before. */
   public long token() {
     return token;

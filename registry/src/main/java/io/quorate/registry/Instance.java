@@ -2,6 +2,7 @@ package io.quorate.registry;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -14,11 +15,13 @@ import java.util.regex.Pattern;
  * }</pre>
  *
  * @param service the name of the service: letters, digits and {@code . _ -}, at most 200
- * @param id unique among the instances of the service; the same characters, {@code :} and brackets
+ * @param id unique among the instances of the service; the same characters, {@code : %} and
+ *     brackets
  * @param host a name or an address that other machines can reach
  * @param ports by the name of their protocol, 1 to 65535
  * @param zone where it runs; empty if that does not matter
- * @param weight its share of the calls compared with others, 0 to 10,000; 100 by default
+ * @param weight its share of the traffic relative to the other instances, 0 to 10,000; 100 by
+ *     default. With 0 it gets traffic only if no other instance has a weight
  * @param metadata what clients choose instances by
  * @param status whether it takes calls
  */
@@ -35,10 +38,14 @@ public record Instance(
   public static final String GRPC = "grpc";
 
   static final int WEIGHT = 100;
-  private static final int WEIGHT_MAX = 10_000;
+  static final int WEIGHT_MAX = 10_000;
   private static final int PORT_MAX = 65_535;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,200}");
-  private static final Pattern ID = Pattern.compile("[A-Za-z0-9._:\\[\\]-]{1,200}");
+  private static final Pattern ID = Pattern.compile("[A-Za-z0-9._:%\\[\\]-]{1,200}");
+
+  /** The zone of an IPv6 address outside fe80::/10, with the address as the first group. */
+  private static final Pattern NEEDLESS_ZONE =
+      Pattern.compile("(?i)^(\\[?+(?!fe[89ab]\\p{XDigit}:)\\p{XDigit}*:[\\p{XDigit}:.]+)%[^\\]]+");
 
   /** Whether an instance takes calls. */
   public enum Status {
@@ -52,9 +59,9 @@ public record Instance(
 
   public Instance {
     requireName(service);
-    if (!ID.matcher(requireNonNull(id, "id")).matches()) {
+    if (!isId(requireNonNull(id, "id"))) {
       throw new IllegalArgumentException(
-          "id: '%s' (expected: 1 to 200 letters, digits and . _ - : [ ])".formatted(id));
+          "id: '%s' (expected: 1 to 200 letters, digits and . _ - : %% [ ])".formatted(id));
     }
     if (requireNonNull(host, "host").isBlank()) {
       throw new IllegalArgumentException("host: blank (expected: a name or an address)");
@@ -77,16 +84,44 @@ public record Instance(
   }
 
   static String requireName(String service) {
-    if (!NAME.matcher(requireNonNull(service, "service")).matches()) {
-      throw new IllegalArgumentException(
-          "service: '%s' (expected: 1 to 200 letters, digits and . _ -)".formatted(service));
-    }
-    return service;
+    return requireName("service", service);
   }
 
-  /** An instance without ports, whose id is its host; {@link #port} adds the port to both. */
+  static String requireName(String field, String name) {
+    if (!isName(requireNonNull(name, field))) {
+      throw new IllegalArgumentException(
+          "%s: '%s' (expected: 1 to 200 letters, digits and . _ -)".formatted(field, name));
+    }
+    return name;
+  }
+
+  static boolean isName(String text) {
+    return NAME.matcher(text).matches();
+  }
+
+  static boolean isId(String text) {
+    return ID.matcher(text).matches();
+  }
+
+  /** Returns the status of a name in any case. */
+  static Status parseStatus(String name) {
+    try {
+      return Status.valueOf(name.toUpperCase(Locale.ROOT));
+    } catch (IllegalArgumentException unknown) {
+      throw new IllegalArgumentException(
+          "status: '%s' (expected: STARTING, SERVING or DRAINING)".formatted(name), unknown);
+    }
+  }
+
+  /**
+   * Returns an instance without ports, whose id is its host; {@link #port} adds the port to both.
+   *
+   * @param host a name or an IP address. The zone of an IPv6 address, such as {@code %eth0}, names
+   *     an interface of this machine, so it is removed unless the address is link-local
+   */
   public static Instance of(String service, String host) {
-    return new Instance(service, host, host, Map.of(), "", WEIGHT, Map.of(), Status.SERVING);
+    String address = NEEDLESS_ZONE.matcher(requireNonNull(host, "host")).replaceFirst("$1");
+    return new Instance(service, address, address, Map.of(), "", WEIGHT, Map.of(), Status.SERVING);
   }
 
   /** The same with another port. The first one becomes part of the id, if that is the host. */
@@ -115,6 +150,10 @@ public record Instance(
   public Instance metadata(String name, String value) {
     return new Instance(
         service, id, host, ports, zone, weight, with(metadata, name, value), status);
+  }
+
+  Instance metadata(Map<String, String> all) {
+    return new Instance(service, id, host, ports, zone, weight, all, status);
   }
 
   /** The same with another status. */

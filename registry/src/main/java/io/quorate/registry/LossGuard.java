@@ -8,9 +8,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Decides which instances to show when keys vanish. One that ends says so first, by its status. If
- * more than half of the instances vanish without that, within a short time, it is more likely that
- * their registrations were lost than that they died together: they are shown for a while longer.
+ * Decides which instances a view shows when keys disappear. An instance that shuts down gracefully
+ * is {@code DRAINING} first. If more than half of the instances disappear without that, within a
+ * short time, their registrations were more likely lost than the instances, so they are held: shown
+ * for a while longer, with a mark in their metadata.
  */
 final class LossGuard {
   /** Losses within this time count together. */
@@ -33,19 +34,19 @@ final class LossGuard {
     this.hold = hold;
   }
 
-  /** Takes the instances that are registered now, by id. */
+  /** Takes over the map of the instances that are registered now, by id. */
   void update(SortedMap<String, Instance> now, long nanos) {
     present.forEach(
         (id, before) -> {
           if (!now.containsKey(id) && before.status() != Instance.Status.DRAINING) {
             lost.remove(id); // The latest loss counts, and goes to the end.
-            lost.put(id, new Lost(before, nanos));
+            lost.put(id, new Lost(before.metadata(ServiceSnapshot.HELD, "true"), nanos));
           }
         });
     now.keySet().forEach(lost::remove);
-    present = new TreeMap<>(now);
+    present = now;
     pass(nanos);
-    if (!isHolding && lost.size() > present.size()) {
+    if (!isHolding && lost.size() > present.size() && hold.isPositive()) {
       isHolding = true;
       holdingNanos = nanos;
     }
@@ -62,6 +63,11 @@ final class LossGuard {
       lost.values().removeIf(each -> nanos - each.nanos >= TOGETHER.toNanos());
     }
     return false;
+  }
+
+  /** The instances that are registered, by id. */
+  SortedMap<String, Instance> registered() {
+    return present;
   }
 
   /** How many instances are shown although they are not registered. */

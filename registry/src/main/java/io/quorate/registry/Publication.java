@@ -28,9 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the key of one instance in etcd, under the lease of the process. Each write names the
- * revision that it replaces: an answer that was lost is recognised, and a key that somebody else
- * has taken is never overwritten unseen.
+ * Keeps the key of one instance in etcd, under the lease of the process. Each write is conditional
+ * on the revision that it replaces, so a lost response is recognized, and a key that another
+ * process has taken is never overwritten unnoticed.
+ *
+ * <p>Values in the layouts of other languages have neither an owner nor a status. There the lease
+ * identifies the owner, and the key is deleted while the instance is not serving.
  *
  * <p>Used on the {@link EventLoop}.
  */
@@ -52,6 +55,7 @@ final class Publication {
   private final EtcdClient client;
   private final Watches watches;
   private final LeaseKeeper lease;
+  private final ServiceLayout layout;
   private final ByteString key;
   private final String owner;
   private final Consumer<RegistrationEvent> events;
@@ -59,6 +63,12 @@ final class Publication {
 
   /** The revision of our key; 0 if it is not there. */
   private long written;
+
+  /** The revision in which we deleted the key; 0 if we have written it since. */
+  private long withdrawn;
+
+  /** The lease of the last write; no key has the initial value. */
+  private long writtenUnder = -1;
 
   private long epoch = 1;
 
@@ -73,7 +83,7 @@ final class Publication {
   /** The present write; done while there is none. */
   private CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
 
-  /** What was written last: nobody else writes the same, it names the owner. */
+  /** The value of the last write; empty if that was a deletion. */
   private ByteString value = ByteString.EMPTY;
 
   /** Whether the instance has changed since the last write began. */
@@ -93,7 +103,7 @@ final class Publication {
       EtcdClient client,
       Watches watches,
       LeaseKeeper lease,
-      ByteString key,
+      ServiceLayout layout,
       String owner,
       Instance instance,
       Consumer<RegistrationEvent> events) {
@@ -101,7 +111,8 @@ final class Publication {
     this.client = client;
     this.watches = watches;
     this.lease = lease;
-    this.key = key;
+    this.layout = layout;
+    this.key = layout.key(instance);
     this.owner = owner;
     this.instance = instance;
     this.events = events;
@@ -145,12 +156,17 @@ final class Publication {
   private void write(long under) {
     next.cancel();
     isChanged = false;
-    value = StoredInstance.of(instance, owner, epoch).write();
+    value = layout.write(instance, owner, epoch);
+    writtenUnder = under;
     TxnRequest.Builder request =
         TxnRequest.newBuilder().addCompare(Conditions.writtenIn(key, written));
-    request
-        .addSuccessBuilder()
-        .setRequestPut(PutRequest.newBuilder().setKey(key).setLease(under).setValue(value));
+    if (value.isEmpty()) {
+      request.addSuccess(deletion());
+    } else {
+      request
+          .addSuccessBuilder()
+          .setRequestPut(PutRequest.newBuilder().setKey(key).setLease(under).setValue(value));
+    }
     request.addFailureBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key));
     CompletableFuture<TxnResponse> answer = client.call(KVGrpc.getTxnMethod(), request.build());
     writing = answer;
@@ -189,7 +205,8 @@ final class Publication {
 
   private void published(long revision) {
     failures = 0;
-    written = revision;
+    written = value.isEmpty() ? 0 : revision;
+    withdrawn = value.isEmpty() ? revision : 0;
     if (!isPublished) {
       isPublished = true;
       wasPublished = true;
@@ -219,26 +236,40 @@ final class Publication {
   private void refused(TxnResponse answer) {
     List<KeyValue> found = answer.getResponses(0).getResponseRange().getKvsList();
     if (found.isEmpty()) {
-      unpublished("the key was deleted"); // The watcher may tell that later.
-      written = 0;
+      deleted(); // The watcher may report that later.
       publish();
       return;
     }
     KeyValue present = found.getFirst();
-    StoredInstance other = read(present);
-    if (present.getValue().equals(value)) {
+    if (isOwn(present) && present.getValue().equals(value)) {
       published(present.getModRevision());
-    } else if (other != null && owner.equals(other.owner())) {
+    } else if (isOwn(present)) {
       written = present.getModRevision();
       publish();
     } else if (wasPublished) {
-      replaced(other);
+      replaced(present);
       watch(answer.getHeader().getRevision() + 1);
     } else {
       // That of the process before, whose lease has not ended yet.
       written = present.getModRevision();
+      StoredInstance other = read(present);
       epoch = other == null ? 1 : other.epochOrZero() + 1;
       publish();
+    }
+  }
+
+  private boolean isOwn(KeyValue present) {
+    if (!layout.isQuorate()) {
+      return present.getLease() == writtenUnder;
+    }
+    StoredInstance stored = read(present);
+    return stored != null && owner.equals(stored.owner());
+  }
+
+  private void deleted() {
+    written = 0;
+    if (!value.isEmpty()) {
+      unpublished("the key was deleted");
     }
   }
 
@@ -258,14 +289,14 @@ final class Publication {
     }
   }
 
-  private void replaced(@Nullable StoredInstance by) {
+  private void replaced(KeyValue by) {
     isPublished = false;
     isReplaced = true;
     Instance other = instance;
     try {
-      other = by == null ? instance : by.instance(instance.service(), instance.id());
-    } catch (IllegalArgumentException unreadable) {
-      // The key has a value of somebody who does not keep the format.
+      other = layout.read(instance.service(), instance.id(), by.getValue());
+    } catch (RuntimeException unreadable) {
+      // The event then names our own instance, which has the same key.
     }
     log.error("registry.instance.replaced key={} by={}", key.toStringUtf8(), other);
     events.accept(new RegistrationEvent.Replaced(other));
@@ -283,25 +314,23 @@ final class Publication {
     public void changed(List<Event> seen) {
       Event last = seen.getLast();
       KeyValue now = last.getKv();
-      if (now.getModRevision() <= written) {
+      if (now.getModRevision() <= Math.max(written, withdrawn)) {
         return;
       }
       if (last.getType() == Event.EventType.DELETE) {
-        written = 0;
         isReplaced = false;
-        unpublished("the key was deleted");
+        deleted();
         if (!lease.isOverdue()) {
           next.cancel();
           next = loop.after(loop.jitter(REPAIR), Publication.this::publish);
         }
         return;
       }
-      StoredInstance other = read(now);
-      if (other != null && owner.equals(other.owner())) {
+      if (isOwn(now)) {
         written = now.getModRevision(); // Its answer is on the way.
       } else if (!isReplaced) {
         written = 0;
-        replaced(other);
+        replaced(now);
       }
     }
 
@@ -335,7 +364,7 @@ final class Publication {
         .handle((done, failed) -> null)
         .thenCompose(
             done ->
-                instance.status() == Instance.Status.DRAINING
+                instance.status() == Instance.Status.DRAINING || !layout.isQuorate()
                     ? CompletableFuture.completedFuture(null)
                     : sayGoodbye())
         .thenCompose(done -> delete());
@@ -354,13 +383,15 @@ final class Publication {
         .thenAccept(isAnswered -> {});
   }
 
+  private RequestOp deletion() {
+    return RequestOp.newBuilder()
+        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
+        .build();
+  }
+
   /** Without an answer this goes on while the lease lives, and with it the key. */
   private CompletableFuture<Void> delete() {
-    RequestOp deletion =
-        RequestOp.newBuilder()
-            .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
-            .build();
-    return ifOurs(deletion)
+    return ifOurs(deletion())
         .thenAccept(
             isAnswered -> {
               if (!isAnswered && lease.id() != 0) {
@@ -383,7 +414,8 @@ final class Publication {
    * @return whether etcd has answered
    */
   private CompletableFuture<Boolean> ifOurs(RequestOp operation) {
-    Compare isLatest = Conditions.has(key, value);
+    Compare isLatest =
+        layout.isQuorate() ? Conditions.has(key, value) : Conditions.under(key, writtenUnder);
     return ifOurs(operation, isLatest)
         .exceptionallyCompose(failed -> ifOurs(operation, isLatest))
         .exceptionally(failed -> false);
@@ -405,8 +437,7 @@ final class Publication {
               answer.getSucceeded()
                   ? List.of()
                   : answer.getResponses(0).getResponseRange().getKvsList();
-          StoredInstance other = found.isEmpty() ? null : read(found.getFirst());
-          return other != null && owner.equals(other.owner())
+          return !found.isEmpty() && isOwn(found.getFirst())
               ? ifOurs(operation, Conditions.writtenIn(key, found.getFirst().getModRevision()))
               : CompletableFuture.completedFuture(true);
         });

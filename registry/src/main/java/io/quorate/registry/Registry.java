@@ -20,10 +20,10 @@ import io.quorate.registry.internal.KeyMirror;
 import io.quorate.registry.internal.LeaseKeeper;
 import io.quorate.registry.internal.Watches;
 import java.net.URI;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -34,18 +34,18 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way in: registers instances of services, and finds those of others. One for each process is
- * enough: it has one lease and one stream, however many services it registers and watches.
+ * The entry point for service discovery, configuration, locks and elections on etcd. One registry
+ * per process is enough: it uses one lease and one watch stream, however many services it registers
+ * and watches.
  *
  * <pre>{@code
  * try (Registry registry = Registry.connect(EtcdAddress.of("http://127.0.0.1:2379"))) {
@@ -54,15 +54,20 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>etcd need not be there: what was asked for happens when it can be reached.
+ * <p>etcd need not be available: registrations and views take effect once it can be reached. Every
+ * failure to connect or authenticate is logged with the member's address and the reason.
  *
- * <p><b>Threads.</b> All methods may be called by any thread; only {@link #close} waits for etcd.
+ * <p><b>Threads.</b> All methods may be called by any thread; only {@link #lock(String, Duration)}
+ * and {@link #close} wait for etcd.
  */
 public final class Registry implements AutoCloseable {
   private static final long CLOSE_SECONDS = 5;
 
   /** The version of the keys' format. */
   private static final String FORMAT = "/v1/";
+
+  /** As both ends of a range, selects every key. */
+  private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
 
   /**
    * What a registry runs on.
@@ -88,11 +93,14 @@ public final class Registry implements AutoCloseable {
   private final Watches watches;
   private final LeaseKeeper lease;
   private final RegistryMetrics metrics;
-  private final List<Registration> registrations = new CopyOnWriteArrayList<>();
-  private final List<WaitQueue> places = new ArrayList<>();
+  private final List<Registration> registrations;
+  private final Locks locks;
   private final SharedViews views;
-  private final Set<ConfigView<?>> configurations = ConcurrentHashMap.newKeySet();
-  private volatile boolean isClosed;
+  private final Set<ConfigView<?>> configurations;
+  private final AtomicBoolean isClosed;
+
+  /** The only field that differs between a registry and those of {@link #withLayout}. */
+  private final ServiceLayout layout;
 
   Registry(
       RegistryConfig config,
@@ -105,6 +113,10 @@ public final class Registry implements AutoCloseable {
     this.members = members;
     this.runtime = runtime;
     this.afterwards = afterwards;
+    layout = ServiceLayout.quorate(config.namespace() + FORMAT + "services");
+    registrations = new CopyOnWriteArrayList<>();
+    configurations = ConcurrentHashMap.newKeySet();
+    isClosed = new AtomicBoolean();
     loop = new EventLoop(runtime.timers, runtime.ticker, runtime.ids.next());
     results = new Results(loop, runtime.executor);
     metrics =
@@ -118,13 +130,34 @@ public final class Registry implements AutoCloseable {
     lease =
         new LeaseKeeper(
             loop, client, config.ttl(), config.spread(), runtime.ids::next, new LeaseListener());
+    locks =
+        new Locks(loop, client, watches, lease, results, metrics, runtime.ids, config.timeout());
+  }
+
+  private Registry(Registry shared, ServiceLayout layout) {
+    this.layout = layout;
+    config = shared.config;
+    members = shared.members;
+    runtime = shared.runtime;
+    afterwards = shared.afterwards;
+    loop = shared.loop;
+    client = shared.client;
+    results = shared.results;
+    watches = shared.watches;
+    lease = shared.lease;
+    metrics = shared.metrics;
+    registrations = shared.registrations;
+    locks = shared.locks;
+    views = shared.views;
+    configurations = shared.configurations;
+    isClosed = shared.isClosed;
   }
 
   private final class LeaseListener implements LeaseKeeper.Listener {
     @Override
     public void granted() {
       registrations.forEach(each -> each.publication().publish());
-      List.copyOf(places).forEach(WaitQueue::leaseReplaced);
+      locks.leaseReplaced();
     }
 
     @Override
@@ -163,32 +196,46 @@ public final class Registry implements AutoCloseable {
         });
   }
 
-  /** Its settings. */
+  /** Returns the settings. */
   public RegistryConfig config() {
     return config;
   }
 
-  /** All calls begin here. */
+  /**
+   * Returns a registry that discovers and registers services in the layout of another language's
+   * library. That applies to {@link #view}, {@link #register}, {@link #services} and gRPC channels
+   * that are given the result; configuration, locks and elections stay in the namespace.
+   *
+   * <p>Both registries share one connection, one lease and one lifetime: closing either closes
+   * both. Register an instance with each of them to make it visible in both layouts.
+   */
+  public Registry withLayout(ServiceLayout other) {
+    requireOpen();
+    return new Registry(this, requireNonNull(other, "layout"));
+  }
+
   private ByteString prefix(String kind, String name) {
     requireOpen();
     return ByteString.copyFromUtf8(config.namespace() + FORMAT + kind + "/" + name + "/");
   }
 
   private void requireOpen() {
-    if (isClosed) {
+    if (isClosed.get()) {
       throw new IllegalStateException("registry: closed");
     }
   }
 
-  /** The names of all services that have instances. */
+  /**
+   * Lists the names of all services that have instances. In another layout these are the names in
+   * all keys of the form {@code PREFIX/NAME/ID}.
+   */
   public CompletableFuture<SortedSet<String>> services() {
     requireOpen();
-    String prefix = config.namespace() + FORMAT + "services/";
-    ByteString from = ByteString.copyFromUtf8(prefix);
+    ByteString root = ByteString.copyFromUtf8(layout.root());
     RangeRequest request =
         RangeRequest.newBuilder()
-            .setKey(from)
-            .setRangeEnd(KeyMirror.afterPrefix(from))
+            .setKey(root.isEmpty() ? ALL_KEYS : root)
+            .setRangeEnd(root.isEmpty() ? ALL_KEYS : KeyMirror.afterPrefix(root))
             .setKeysOnly(true)
             .build();
     return results
@@ -197,18 +244,20 @@ public final class Registry implements AutoCloseable {
             found -> {
               SortedSet<String> names = new TreeSet<>();
               found.getKvsList().stream()
-                  .map(each -> each.getKey().toStringUtf8())
-                  .filter(key -> !key.endsWith(DrainMarker.SUFFIX))
-                  .forEach(key -> names.add(key.substring(prefix.length()).split("/", 2)[0]));
+                  .map(each -> each.getKey().substring(root.size()).toStringUtf8().split("/", -1))
+                  .filter(parts -> parts.length == 2 && Instance.isName(parts[0]))
+                  .forEach(parts -> names.add(parts[0]));
               return names;
             });
   }
 
   /**
-   * Orders that an instance gets no new calls, whatever it says itself. The order stays in force
-   * until {@link #undrain}, also when the instance is restarted under the same id.
+   * Takes an instance out of service, whatever status it reports itself. That stays in force until
+   * {@link #undrain}, even if the instance is restarted under the same id.
    *
    * @return fails with a {@link NoSuchElementException} if there is no such instance
+   * @throws UnsupportedOperationException in a registry {@linkplain #withLayout with another
+   *     layout}
    */
   public CompletableFuture<Void> drain(String service, String id) {
     ByteString order = order(service, id);
@@ -231,7 +280,7 @@ public final class Registry implements AutoCloseable {
             });
   }
 
-  /** Ends the order of {@link #drain}. */
+  /** Reverts {@link #drain}. */
   public CompletableFuture<Void> undrain(String service, String id) {
     DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(order(service, id)).build();
     return results
@@ -240,9 +289,15 @@ public final class Registry implements AutoCloseable {
   }
 
   private ByteString order(String service, String id) {
-    String checked = Instance.of(service, id).id();
-    return prefix("services", service)
-        .concat(ByteString.copyFromUtf8(checked + DrainMarker.SUFFIX));
+    requireOpen();
+    if (!layout.isQuorate()) {
+      // Clients in other languages would take the marker's value for an address.
+      throw new UnsupportedOperationException(
+          "layout: %s (expected: the registry's own, to drain instances)".formatted(layout));
+    }
+    return layout
+        .key(Instance.of(service, id).id(id))
+        .concat(ByteString.copyFromUtf8(DrainMarker.SUFFIX));
   }
 
   /**
@@ -255,10 +310,13 @@ public final class Registry implements AutoCloseable {
     return Instance.of(service, HostAddress.detect(members));
   }
 
-  /** Makes an instance visible to others, from now until the registration is closed. */
+  /**
+   * Registers an instance, and keeps it registered until the result is closed.
+   *
+   * @throws IllegalArgumentException if the instance lacks the port that the layout stores
+   */
   public Registration register(Instance instance) {
-    ByteString key =
-        prefix("services", instance.service()).concat(ByteString.copyFromUtf8(instance.id()));
+    requireOpen();
     String owner = Long.toHexString(runtime.ids.next());
     Registration registration =
         new Registration(
@@ -271,7 +329,7 @@ public final class Registry implements AutoCloseable {
                     client,
                     watches,
                     lease,
-                    key,
+                    layout,
                     owner,
                     instance,
                     event -> {
@@ -281,7 +339,7 @@ public final class Registry implements AutoCloseable {
             registrations::remove);
     loop.execute(
         () -> {
-          if (isClosed) {
+          if (isClosed.get()) {
             var unused = registration.stop();
             return;
           }
@@ -297,8 +355,8 @@ public final class Registry implements AutoCloseable {
    * @param service as in {@link Instance}
    */
   public ServiceView view(String service) {
-    ByteString prefix = prefix("services", Instance.requireName(service));
-    return views.open(service, prefix, mirrors(prefix));
+    requireOpen();
+    return views.open(layout, Instance.requireName(service), mirrors(layout.prefix(service)));
   }
 
   private Function<KeyMirror.Listener, KeyMirror> mirrors(ByteString prefix) {
@@ -312,20 +370,22 @@ public final class Registry implements AutoCloseable {
    * @param reader makes one value of its entries
    */
   public <T> ConfigView<T> config(String name, ConfigReader<T> reader) {
-    ByteString prefix = prefix("config", Instance.requireName(name));
+    ByteString prefix = prefix("config", Instance.requireName("configuration", name));
+    Path directory = config.directory();
     ConfigView<T> view =
         new ConfigView<>(
             loop,
-            runtime.executor,
+            runtime,
             name,
-            prefix.size(),
+            prefix,
             reader,
             mirrors(prefix),
+            directory == null ? null : SavedConfig.file(directory, name),
             configurations::remove);
     configurations.add(view);
     loop.execute(
         () -> {
-          if (isClosed) {
+          if (isClosed.get()) {
             view.close();
           } else {
             view.begin();
@@ -342,136 +402,85 @@ public final class Registry implements AutoCloseable {
         results,
         client,
         runtime.clock,
-        prefix("config", Instance.requireName(name)),
+        prefix("config", Instance.requireName("configuration", name)),
         prefix("config-versions", name));
   }
 
   /**
-   * Becomes a candidate.
+   * Becomes a candidate in a leader election.
    *
-   * @param election letters, digits and {@code . _ -}, at most 200
-   * @param value what others are to know of the leader, such as its address
-   * @return completes when this process leads, until the lock is closed or lost; cancelling it
-   *     withdraws the candidate
+   * @param election 1 to 200 characters, without control characters
+   * @param value what observers see of the leader, such as its address
+   * @return completes when this process is the leader, which it stays until the lock is closed or
+   *     lost; cancelling it withdraws the candidate
    */
   public CompletableFuture<HeldLock> campaign(String election, String value) {
+    ByteString prefix = prefix("elections", Locks.segment("election", election));
     return metrics.traced(
-        "campaign", election, () -> enter("elections", election, ByteString.copyFromUtf8(value)));
+        "campaign", election, () -> locks.acquire(prefix, ByteString.copyFromUtf8(value)));
   }
 
-  /** Follows who leads an election. */
+  /** Follows the leader of an election. */
   public ElectionView election(String name) {
-    ByteString prefix = prefix("elections", Instance.requireName(name));
+    ByteString prefix = prefix("elections", Locks.segment("election", name));
     ElectionView view = new ElectionView(loop, runtime.executor, mirrors(prefix));
     loop.execute(view::begin);
     return view;
   }
 
   /**
-   * Waits for a lock.
+   * Acquires a lock, waiting a limited time for other holders. A free lock is always acquired,
+   * however short the wait, so {@link Duration#ZERO} makes this a try-lock. The call may therefore
+   * take longer than {@code atMost}, by the time that etcd needs to respond.
    *
-   * @param name letters, digits and {@code . _ -}, at most 200
-   * @param atMost how long to wait
-   * @return empty if it was not free in time
+   * <p>Locks are not reentrant. A thread that has acquired the lock with this method and still
+   * holds it gets an empty result immediately, instead of waiting for itself.
+   *
+   * @param name 1 to 200 characters, without control characters
+   * @param atMost how long to wait while the lock is held
+   * @return empty if the lock was still held after the wait
+   * @throws RegistryUnavailableException if etcd was unavailable at the end of the wait, so that it
+   *     is unknown whether the lock is free
    */
   public Optional<HeldLock> lock(String name, Duration atMost) throws InterruptedException {
-    CompletableFuture<HeldLock> lock = lock(name);
-    try {
-      return Optional.of(
-          lock.get(Math.max(0, TimeUnit.NANOSECONDS.convert(atMost)), TimeUnit.NANOSECONDS));
-    } catch (TimeoutException late) {
-      // It may have become ours in this moment.
-      return lock.cancel(false) ? Optional.empty() : Optional.of(lock.join());
-    } catch (InterruptedException interrupted) {
-      if (!lock.cancel(false)) {
-        lock.join().close();
-      }
-      throw interrupted;
-    } catch (ExecutionException failed) {
-      throw new IllegalStateException("lock: " + name, failed.getCause());
-    }
+    return locks.await(name, lockPrefix(name), requireNonNull(atMost, "atMost"));
   }
 
   /**
-   * Waits for a lock without a thread.
+   * Acquires a lock asynchronously, waiting as long as it takes, even through an outage of etcd.
+   * Each call takes its own place in the queue, whichever thread makes it.
    *
-   * @return completes when the lock is held; cancelling it gives the place in the queue up
+   * @param name 1 to 200 characters, without control characters
+   * @return completes when the lock is held; cancelling it leaves the queue
    */
   public CompletableFuture<HeldLock> lock(String name) {
-    return metrics.traced("lock", name, () -> enter("locks", name, ByteString.EMPTY));
+    ByteString prefix = lockPrefix(name);
+    return metrics.traced("lock", name, () -> locks.acquire(prefix, ByteString.EMPTY));
   }
 
-  private CompletableFuture<HeldLock> enter(String kind, String name, ByteString value) {
-    ByteString prefix = prefix(kind, Instance.requireName(name));
-    WaitQueue place =
-        new WaitQueue(
-            loop,
-            client,
-            watches,
-            lease,
-            prefix,
-            KeyMirror.afterPrefix(prefix),
-            Long.toHexString(runtime.ids.next()),
-            value);
-    metrics.entered(place);
-    CompletableFuture<HeldLock> held = new CompletableFuture<>();
-    Runnable leave =
-        () ->
-            loop.execute(
-                () -> {
-                  places.remove(place);
-                  place.leave();
-                });
-    CompletableFuture<?> unused =
-        place
-            .owned()
-            .whenComplete(
-                (token, closed) ->
-                    results.tell(
-                        () -> {
-                          if (closed != null) {
-                            held.completeExceptionally(closed);
-                          } else if (!held.complete(
-                              new HeldLock(results, client, place, token, leave))) {
-                            leave.run();
-                          }
-                        }))
-            .handle((token, closed) -> null);
-    unused =
-        held.handle(
-            (lock, failed) -> {
-              if (failed != null) {
-                leave.run();
-              }
-              return null;
-            });
-    loop.execute(
-        () -> {
-          if (isClosed) {
-            place.leave();
-            return;
-          }
-          places.add(place);
-          place.enter();
-        });
-    return held;
+  /** {@link #lock(String, Duration)} without blocking; cancelled where that returns empty. */
+  CompletableFuture<HeldLock> lockWithin(String name, Duration atMost) {
+    return locks.acquire(name, lockPrefix(name), atMost);
+  }
+
+  private ByteString lockPrefix(String name) {
+    return prefix("locks", Locks.segment("lock", name));
   }
 
   /**
-   * Removes all instances of this process, releases its locks, and ends all views: they keep what
-   * they have. Waits 5 s for etcd at most.
+   * Deregisters all instances of this registry, releases its locks and closes its views, which keep
+   * their last state. Waits at most 5 s for etcd.
    */
   @Override
   public void close() {
-    isClosed = true;
+    isClosed.set(true);
     CompletableFuture<Void> closed = new CompletableFuture<>();
     loop.execute(
         () -> {
           CompletableFuture<?>[] ends =
               registrations.stream().map(Registration::stop).toArray(CompletableFuture[]::new);
           registrations.clear();
-          List.copyOf(places).forEach(WaitQueue::leave);
-          places.clear();
+          locks.close();
           var unused =
               CompletableFuture.allOf(ends)
                   .thenCompose(done -> lease.close())
@@ -479,11 +488,11 @@ public final class Registry implements AutoCloseable {
                       (done, failed) -> {
                         watches.close();
                         client.close();
-                        views.close();
+                        CompletableFuture<Void> saved = views.close();
                         configurations.forEach(ConfigView::close);
                         metrics.close();
                         loop.close();
-                        closed.complete(null);
+                        var unusedToo = saved.whenComplete((all, not) -> closed.complete(null));
                       });
         });
     var unused =

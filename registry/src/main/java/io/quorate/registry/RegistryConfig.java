@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param hold how long instances are shown that vanished together with more than half of a service;
  *     2 min by default
  * @param checkEvery how often the copies of keys are compared with etcd; 5 min by default
- * @param directory keeps the instances of all services that are viewed, for a start while etcd is
- *     away; none by default
+ * @param directory caches the instances of viewed services and the entries of followed
+ *     configurations, for a start while etcd is unavailable; none by default
  * @param zone where this process runs: its gRPC channels prefer instances there; none by default
  * @param telemetry gets metrics and spans; none by default
  */

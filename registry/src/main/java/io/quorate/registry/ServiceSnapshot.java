@@ -9,54 +9,70 @@ import java.util.random.RandomGenerator;
 /**
  * The instances of a service at one moment. Immutable.
  *
- * @param instances by id; also those that are starting or draining
- * @param held how many of them etcd does not show any more: most vanished at once, and are kept for
- *     a while in case only their registration was lost
- * @param freshness how current this is
+ * @param instances sorted by id, including those that are starting, draining or held
+ * @param held how many of them are no longer registered: when most instances disappear together,
+ *     they are kept for a while in case only their registrations were lost; see {@link #isHeld}
+ * @param freshness whether the snapshot follows etcd
  */
 public record ServiceSnapshot(
     String service, List<Instance> instances, int held, Freshness freshness) {
+  /** The entry that a view adds to the metadata of a held instance. */
+  static final String HELD = "quorate.held";
+
   public ServiceSnapshot {
     instances = List.copyOf(instances);
   }
 
-  /** The same, not followed any more since a moment. */
+  /** Returns a copy that has been stale since the given moment. */
   ServiceSnapshot stale(Freshness.Live before, Instant since) {
     return new ServiceSnapshot(
         service, instances, held, new Freshness.Stale(before.revision(), since));
   }
 
-  /** The instances that take calls. */
+  /** Returns the instances whose status is {@code SERVING}, including held ones. */
   public List<Instance> serving() {
     return instances.stream().filter(each -> each.status() == Instance.Status.SERVING).toList();
   }
 
   /**
-   * Picks an instance that takes calls, at random by weight: for clients that balance themselves,
-   * such as those of HTTP. gRPC channels do better, see {@code io.quorate.registry.grpc}.
+   * Returns whether an instance of this snapshot is held: its registration has disappeared, so it
+   * may be dead. Its metadata then has the entry {@code quorate.held=true}.
+   */
+  public boolean isHeld(Instance instance) {
+    return held > 0 && instance.metadata().containsKey(HELD);
+  }
+
+  /**
+   * Picks a serving instance at random, for clients that do their own load balancing, such as HTTP
+   * clients. The candidates are narrowed down in three steps, each of which is skipped if it would
+   * leave none: to instances that are not held, to those with a weight above 0, and to the
+   * preferred ones. Each remaining instance is picked in proportion to its weight.
    *
-   * @param preferred only these are picked if there are any, such as those in the same zone
-   * @return empty if no instance takes calls
+   * @param preferred for example, the instances in the caller's zone
+   * @return empty if no instance is serving
    */
   public Optional<Instance> choose(Predicate<? super Instance> preferred, RandomGenerator random) {
-    List<Instance> all = serving();
-    List<Instance> near = all.stream().filter(preferred).toList();
-    List<Instance> choices = near.isEmpty() ? all : near;
-    long left = choices.stream().mapToLong(ServiceSnapshot::share).sum();
-    if (left == 0) {
+    List<Instance> registered = narrow(serving(), each -> !isHeld(each));
+    List<Instance> candidates = narrow(narrow(registered, each -> each.weight() > 0), preferred);
+    if (candidates.isEmpty()) {
       return Optional.empty();
     }
-    left = random.nextLong(left);
-    for (Instance each : choices) {
+    long left = random.nextLong(candidates.stream().mapToLong(ServiceSnapshot::share).sum());
+    for (Instance each : candidates) {
       left -= share(each);
       if (left < 0) {
         return Optional.of(each);
       }
     }
-    throw new IllegalStateException("the shares have changed");
+    throw new IllegalStateException("the weights have changed");
   }
 
-  /** Without any weight it still gets a call now and then, as from gRPC channels. */
+  private static List<Instance> narrow(List<Instance> all, Predicate<? super Instance> wanted) {
+    List<Instance> some = all.stream().filter(wanted).toList();
+    return some.isEmpty() ? all : some;
+  }
+
+  /** A candidate has weight 0 only if all have, and then they share the calls equally. */
   private static long share(Instance instance) {
     return Math.max(1, instance.weight());
   }

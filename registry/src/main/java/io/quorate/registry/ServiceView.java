@@ -2,6 +2,7 @@ package io.quorate.registry;
 
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -55,7 +56,28 @@ public final class ServiceView implements AutoCloseable {
    * @return ends the calls
    */
   public AutoCloseable onChange(Consumer<? super ServiceSnapshot> listener) {
-    AutoCloseable added = shared.onChange(listener);
+    return untilClosed(shared.onChange(listener));
+  }
+
+  /**
+   * Returns why the view does not follow etcd: the address and the latest failure of each member
+   * that has one. Empty while the view is live, and during its first attempts to connect.
+   */
+  public Optional<String> failure() {
+    return shared.failure();
+  }
+
+  /**
+   * Calls a listener with the {@link #failure} when the view becomes stale, and whenever another
+   * attempt to read the instances fails. If there is a failure already, it is reported first.
+   *
+   * @return removes the listener
+   */
+  public AutoCloseable onFailure(Consumer<? super String> listener) {
+    return untilClosed(shared.onFailure(listener));
+  }
+
+  private AutoCloseable untilClosed(AutoCloseable added) {
     calls.add(added);
     return () -> {
       calls.remove(added);

@@ -2,18 +2,15 @@ package io.quorate.registry;
 
 import com.google.protobuf.ByteString;
 import io.quorate.core.time.Timers;
-import io.quorate.etcd.api.KeyValue;
 import io.quorate.registry.internal.EventLoop;
 import io.quorate.registry.internal.KeyMirror;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,9 +37,8 @@ final class SharedView {
   private final InstantSource clock;
   private final Executor executor;
   private final String service;
-  private final ByteString prefix;
+  private final RegisteredInstances registered;
   private final LossGuard guard;
-  private final Follower follower;
   private final KeyMirror mirror;
   private final RegistryMetrics metrics;
   private final CompletableFuture<ServiceSnapshot> first = new CompletableFuture<>();
@@ -56,12 +52,15 @@ final class SharedView {
 
   private volatile boolean isClosed;
 
-  /** By id: as they were registered, what operators have ordered, and both together. */
-  private final Map<String, Instance> registered = new HashMap<>();
+  /** Called with the reason after each failure to read the instances. */
+  private final Listeners<String> failures;
 
-  private final Map<String, Instance.Status> orders = new HashMap<>();
-  private final SortedMap<String, Instance> instances = new TreeMap<>();
-  private final @Nullable Path file;
+  private volatile boolean isFailing;
+  private final @Nullable CacheFile<SavedInstances> file;
+
+  /** The chain of writes to the file, which keeps them in order. */
+  private CompletableFuture<Void> writes = CompletableFuture.completedFuture(null);
+
   private Timers.Timer holding = () -> {};
   private boolean isKnown;
 
@@ -90,10 +89,10 @@ final class SharedView {
       InstantSource clock,
       Executor executor,
       String service,
-      ByteString prefix,
+      ServiceLayout layout,
       Duration hold,
       Function<KeyMirror.Listener, KeyMirror> mirrors,
-      @Nullable Path file,
+      @Nullable CacheFile<SavedInstances> file,
       RegistryMetrics metrics) {
     this.loop = loop;
     this.clock = clock;
@@ -104,11 +103,11 @@ final class SharedView {
     listeners = new Listeners<>(executor);
     conditions = new Listeners<>(executor);
     this.service = service;
-    this.prefix = prefix;
+    failures = new Listeners<>(executor);
+    registered = new RegisteredInstances(layout, service);
     guard = new LossGuard(hold);
     current = new ServiceSnapshot(service, List.of(), 0, new Freshness.Unknown());
-    follower = new Follower();
-    mirror = mirrors.apply(follower);
+    mirror = mirrors.apply(new Follower());
   }
 
   /** Idempotent; on the loop. */
@@ -143,6 +142,21 @@ final class SharedView {
     return listeners.add(loop, listener, () -> isKnown ? current : null);
   }
 
+  /** See {@link ServiceView#failure}. */
+  Optional<String> failure() {
+    return isFailing ? mirror.failures() : Optional.empty();
+  }
+
+  /** See {@link ServiceView#onFailure}. */
+  AutoCloseable onFailure(Consumer<? super String> listener) {
+    return failures.add(loop, listener, () -> failure().orElse(null));
+  }
+
+  private void failed() {
+    isFailing = true;
+    mirror.failures().ifPresent(failures::tell);
+  }
+
   /** See {@link ServiceView#when}. */
   AutoCloseable onState(Consumer<? super ServiceSnapshot> listener) {
     return conditions.add(loop, listener, () -> isKnown ? current : null);
@@ -161,56 +175,32 @@ final class SharedView {
     return () -> waiting.remove(task);
   }
 
-  private static <T> void put(Map<String, T> map, String id, @Nullable T value) {
-    if (value == null) {
-      map.remove(id);
-    } else {
-      map.put(id, value);
-    }
-  }
-
   private final class Follower implements KeyMirror.Listener {
     @Override
     public void changed(NavigableSet<ByteString> keys) {
-      for (ByteString key : keys) {
-        String name = key.substring(prefix.size()).toStringUtf8();
-        String id = name.split("/", 2)[0];
-        KeyValue value = mirror.keys().get(key);
-        try {
-          if (name.endsWith(DrainMarker.SUFFIX)) {
-            put(orders, id, value == null ? null : DrainMarker.read(value.getValue()).order());
-          } else {
-            put(
-                registered,
-                id,
-                value == null ? null : StoredInstance.read(value.getValue()).instance(service, id));
-          }
-        } catch (RuntimeException unreadable) {
-          // The others are served. An instance that was readable before stays as it was.
-          log.error(
-              "registry.instance.unreadable key={} why={}",
-              key.toStringUtf8(),
-              unreadable.getMessage());
-        }
-        Instance instance = registered.get(id);
-        Instance.Status order = orders.get(id);
-        put(instances, id, instance == null || order == null ? instance : instance.status(order));
-      }
-      guard.update(instances, loop.nanos());
+      isFailing = false;
+      registered.update(keys, mirror.keys());
+      guard.update(registered.byId(), loop.nanos());
       publish();
       checkHold();
     }
 
     @Override
+    public void unreadable() {
+      failed();
+    }
+
+    @Override
     public void live(boolean isLive) {
       if (isLive) {
+        isFailing = false;
         staleSinceNanos = LIVE;
       } else if (staleSinceNanos == LIVE) {
         staleSinceNanos = loop.nanos();
       }
       if (!first.isDone()) {
         if (!isKnown && file != null) {
-          SavedInstances.read(file).ifPresent(SharedView.this::use);
+          file.read().ifPresent(SharedView.this::use);
         }
         return;
       }
@@ -223,6 +213,9 @@ final class SharedView {
                   ? new Freshness.Live(mirror.revision())
                   : new Freshness.Stale(mirror.revision(), clock.instant())),
           true);
+      if (!isLive) {
+        failed();
+      }
     }
   }
 
@@ -254,19 +247,22 @@ final class SharedView {
         false);
   }
 
-  private void saveLater(Path to) {
-    if (!isSaving) {
+  private void saveLater() {
+    if (file != null && !isSaving) {
       isSaving = true;
-      loop.after(
-          SAVE,
-          () -> {
-            isSaving = false;
-            Map<String, StoredInstance> stored = new TreeMap<>();
-            instances.forEach((id, each) -> stored.put(id, StoredInstance.of(each, "", 0)));
-            SavedInstances saved = new SavedInstances(clock.instant(), stored);
-            executor.execute(() -> saved.write(to));
-          });
+      loop.after(SAVE, this::save);
     }
+  }
+
+  private void save() {
+    if (file == null || !isSaving) {
+      return;
+    }
+    isSaving = false;
+    Map<String, StoredInstance> stored = new TreeMap<>();
+    guard.registered().forEach((id, each) -> stored.put(id, StoredInstance.of(each, "", 0)));
+    SavedInstances saved = new SavedInstances(clock.instant(), stored);
+    writes = writes.thenRunAsync(() -> file.write(saved), executor);
   }
 
   private void checkHold() {
@@ -294,13 +290,17 @@ final class SharedView {
     isKnown = true;
     show(new ServiceSnapshot(service, shown, guard.held(), freshness), isSame);
     first.complete(current);
-    if (file != null) {
-      saveLater(file);
-    }
+    saveLater();
   }
 
-  /** On the loop. */
-  void close() {
+  /**
+   * Stops following etcd; on the loop.
+   *
+   * @return completes when the last change is in the file
+   */
+  CompletableFuture<Void> close() {
+    save();
+    failures.close();
     metrics.closed(this);
     listeners.close();
     conditions.close();
@@ -309,5 +309,6 @@ final class SharedView {
     holding.cancel();
     mirror.close();
     first.completeExceptionally(new IllegalStateException("view: closed"));
+    return writes;
   }
 }

@@ -1,11 +1,11 @@
 package io.quorate.registry;
 
-import com.google.protobuf.ByteString;
 import io.quorate.registry.internal.EventLoop;
 import io.quorate.registry.internal.KeyMirror;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
@@ -35,43 +35,48 @@ final class SharedViews {
   }
 
   /**
-   * One more view of a service.
+   * Opens one more view of a service.
    *
-   * @param prefix of its keys
-   * @param mirrors makes a copy of them
+   * @param mirrors creates a mirror of the service's keys
    */
   ServiceView open(
-      String service, ByteString prefix, Function<KeyMirror.Listener, KeyMirror> mirrors) {
+      ServiceLayout layout, String service, Function<KeyMirror.Listener, KeyMirror> mirrors) {
+    String name = layout.viewName(service);
     SharedView shared =
         all.compute(
-            service,
-            (name, present) -> {
-              SharedView used = present == null ? follow(name, prefix, mirrors) : present;
+            name,
+            (same, present) -> {
+              SharedView used = present == null ? follow(layout, service, mirrors) : present;
               used.users++;
               return used;
             });
     loop.execute(shared::begin);
-    return new ServiceView(shared, runtime.clock(), () -> release(service));
+    return new ServiceView(shared, runtime.clock(), () -> release(name));
   }
 
   private SharedView follow(
-      String service, ByteString prefix, Function<KeyMirror.Listener, KeyMirror> mirrors) {
+      ServiceLayout layout, String service, Function<KeyMirror.Listener, KeyMirror> mirrors) {
     Path directory = config.directory();
     return new SharedView(
         loop,
         runtime.clock(),
         runtime.executor(),
         service,
-        prefix,
-        config.hold(),
+        layout,
+        layout.isQuorate() ? config.hold() : Duration.ZERO,
         mirrors,
-        directory == null ? null : directory.resolve(service + ".json"),
+        directory == null ? null : SavedInstances.file(directory, layout.viewName(service)),
         metrics);
   }
 
-  /** Ends all; views keep what they have. On the loop. */
-  void close() {
-    all.values().forEach(SharedView::close);
+  /**
+   * Stops following all services; their views keep what they have. On the loop.
+   *
+   * @return completes when their files are up to date
+   */
+  CompletableFuture<Void> close() {
+    return CompletableFuture.allOf(
+        all.values().stream().map(SharedView::close).toArray(CompletableFuture<?>[]::new));
   }
 
   private void release(String service) {
@@ -93,7 +98,7 @@ final class SharedViews {
           if (present.users > 0) {
             return present;
           }
-          present.close();
+          var unused = present.close();
           return null;
         });
   }

@@ -3,21 +3,23 @@ package io.quorate.registry;
 import com.google.protobuf.ByteString;
 import io.quorate.core.tx.codec.Codec;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of an instance's key: JSON that programs in other languages can write. All but the host
- * may be missing.
+ * The value of an instance's key in the registry's own layout: JSON that programs in other
+ * languages can write. Every member but the host may be missing or null, as may the values of ports
+ * and metadata.
  *
- * @param owner a random number of the registration that wrote it, in hexadecimal digits
- * @param epoch higher than that of the owner before
+ * @param owner a random number that identifies the registration, in hexadecimal
+ * @param epoch greater than that of the previous owner
  */
 record StoredInstance(
-    String host,
-    Map<String, Integer> ports,
+    @Nullable String host,
+    @Nullable Map<String, @Nullable Integer> ports,
     @Nullable String zone,
     @Nullable Integer weight,
-    Map<String, String> metadata,
+    @Nullable Map<String, @Nullable String> metadata,
     @Nullable String status,
     @Nullable String owner,
     @Nullable Long epoch) {
@@ -26,19 +28,19 @@ record StoredInstance(
   static StoredInstance of(Instance instance, String owner, long epoch) {
     return new StoredInstance(
         instance.host(),
-        instance.ports(),
+        new TreeMap<String, @Nullable Integer>(instance.ports()),
         instance.zone().isEmpty() ? null : instance.zone(),
         instance.weight(),
-        instance.metadata(),
+        new TreeMap<String, @Nullable String>(instance.metadata()),
         instance.status().name(),
         owner,
         epoch);
   }
 
   /**
-   * Reads a value.
+   * Parses a value.
    *
-   * @throws RuntimeException if it is none; says why
+   * @throws RuntimeException with the reason, if it is not JSON of this form
    */
   static StoredInstance read(ByteString value) {
     return JSON.decode(value.toByteArray());
@@ -52,15 +54,35 @@ record StoredInstance(
     return epoch == null ? 0 : epoch;
   }
 
+  /**
+   * Returns the instance that this value describes.
+   *
+   * @throws IllegalArgumentException if a member is not valid
+   */
   Instance instance(String service, String id) {
     return new Instance(
         service,
         id,
-        host,
-        ports,
+        host == null ? "" : host,
+        withoutNulls(ports),
         zone == null ? "" : zone,
         weight == null ? Instance.WEIGHT : weight,
-        metadata,
-        status == null ? Instance.Status.SERVING : Instance.Status.valueOf(status));
+        withoutNulls(metadata),
+        status == null || status.isEmpty()
+            ? Instance.Status.SERVING
+            : Instance.parseStatus(status));
+  }
+
+  private static <T> Map<String, T> withoutNulls(@Nullable Map<String, @Nullable T> stored) {
+    Map<String, T> present = new TreeMap<>();
+    if (stored != null) {
+      stored.forEach(
+          (name, value) -> {
+            if (value != null) {
+              present.put(name, value);
+            }
+          });
+    }
+    return present;
   }
 }

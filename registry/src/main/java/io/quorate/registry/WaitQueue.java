@@ -20,6 +20,7 @@ import io.quorate.registry.internal.LeaseKeeper;
 import io.quorate.registry.internal.Watches;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,12 @@ final class WaitQueue {
   private final CompletableFuture<Long> owned = new CompletableFuture<>();
 
   private final CompletableFuture<String> lost = new CompletableFuture<>();
+  private final CompletableFuture<Void> left = new CompletableFuture<>();
+
+  /** Whether etcd has shown an older key, and its deletion would be reported without delay. */
+  private boolean isBlocked;
+
+  private boolean leavesWhenBlocked;
 
   /**
    * The revision in which our key was created; 0 while it is not there, and then nothing is
@@ -98,6 +105,28 @@ final class WaitQueue {
   /** Completes with the reason when the lock may have been lost. */
   CompletableFuture<String> lost() {
     return lost;
+  }
+
+  /** Completes when the place was given up, and the first attempt to delete its key has ended. */
+  CompletableFuture<Void> left() {
+    return left;
+  }
+
+  boolean isOver() {
+    return isOver;
+  }
+
+  /** Gives the place up as soon as the lock is known to have another holder, which may be now. */
+  void leaveWhenBlocked() {
+    leavesWhenBlocked = true;
+    blocked(isBlocked);
+  }
+
+  private void blocked(boolean now) {
+    isBlocked = now && !owned.isDone();
+    if (isBlocked && leavesWhenBlocked) {
+      leave(new CancellationException());
+    }
   }
 
   ByteString key() {
@@ -177,6 +206,7 @@ final class WaitQueue {
 
   /** Finds the key before ours; none means that the lock is ours. */
   private void lookAhead() {
+    stopWatching();
     TxnRequest.Builder request =
         TxnRequest.newBuilder().addCompare(Conditions.createdIn(key, token));
     request
@@ -205,17 +235,20 @@ final class WaitQueue {
             owned.complete(token);
             checkLease();
           } else {
+            blocked(true);
             watch(ahead.getFirst().getKey(), seen);
           }
         });
   }
 
   private void watch(ByteString watched, long seen) {
-    stopWatching();
-    watcher = watches.watch(watched, ByteString.EMPTY, seen + 1, new DeletionListener());
+    if (!isOver) {
+      watcher = watches.watch(watched, ByteString.EMPTY, seen + 1, new DeletionListener());
+    }
   }
 
   private void stopWatching() {
+    isBlocked = false;
     if (watcher != null) {
       watcher.close();
       watcher = null;
@@ -236,7 +269,7 @@ final class WaitQueue {
 
     @Override
     public void connected(boolean isConnected) {
-      // An owner relies on its lease; who waits goes on waiting.
+      blocked(isConnected); // A holder relies on its lease instead.
     }
 
     @Override
@@ -280,17 +313,21 @@ final class WaitQueue {
   private void lose(String why) {
     if (!isOver) {
       lost.complete(why);
-      leave();
+      leave(new CancellationException());
     }
   }
 
-  /** Gives the place up, owner or not; it is certain that the lock is never ours from now on. */
-  void leave() {
+  /**
+   * Gives the place up, whether it holds the lock or not; it never acquires the lock afterwards.
+   *
+   * @param why fails {@link #owned} if that has not completed
+   */
+  void leave(RuntimeException why) {
     if (isOver) {
       return;
     }
     isOver = true;
-    owned.completeExceptionally(new IllegalStateException("registry: closed"));
+    owned.completeExceptionally(why);
     next.cancel();
     stopWatching();
     delete(lease.id());
@@ -304,6 +341,7 @@ final class WaitQueue {
     var unused =
         deleted.whenComplete(
             (done, failed) -> {
+              left.complete(null);
               if (failed != null && lease.id() == under) {
                 failures++;
                 loop.again(PAUSES, failures, () -> delete(under));

@@ -80,6 +80,44 @@ class AuthenticationTest {
     }
   }
 
+  /** Heartbeats need no more permissions than the view, and outlast the stream's token. */
+  @Test
+  void an_idle_view_of_a_restricted_user_keeps_its_stream(@TempDir Path directory)
+      throws Exception {
+    try (InstalledEtcd etcd = new InstalledEtcd(directory)) {
+      etcd.control("user", "add", "root:secret");
+      etcd.control("user", "add", "reader:secret");
+      etcd.control("role", "add", "orders");
+      etcd.control(
+          "role", "grant-permission", "orders", "read", "quorate/v1/services/orders/", "--prefix");
+      etcd.control("user", "grant-role", "reader", "orders");
+      etcd.control("auth", "enable");
+      Faults connection = new Faults();
+      CurrentEtcd rule = new CurrentEtcd();
+      Channel channel = ClientInterceptors.intercept(etcd.channel(), rule, connection);
+      RegistryConfig config =
+          RegistryConfig.defaults().timeout(Duration.ofMinutes(1)).silence(Duration.ofSeconds(9));
+      try (Registry registry =
+          Registry.connect(EtcdAddress.of(channel).user("reader", "secret"), config)) {
+        ServiceView orders = registry.view("orders");
+        assertThat(rule.rejections.take()).contains("range is empty");
+
+        etcd.control("--user=root:secret", "auth", "disable");
+        etcd.control("put", "other", "value");
+        etcd.control("auth", "enable");
+        while (rule.rejections.take().contains("range is empty")) {
+          assertThat(orders.failure()).isEmpty();
+        }
+        rule.progress.acquire();
+        assertThat(connection.count(WatchGrpc.getWatchMethod())).isEqualTo(1);
+
+        CompletableFuture<String> denied = new CompletableFuture<>();
+        registry.view("payments").onFailure(denied::complete);
+        assertThat(denied.join()).contains("permission denied");
+      }
+    }
+  }
+
   @Test
   void both_sides_can_show_certificates(@TempDir Path directory) throws Exception {
     Certificates.make(directory, "etcd", "ip:127.0.0.1");

@@ -57,6 +57,10 @@ abstract class ChannelScenarios {
   private final AutoCloseable etcd;
   private final Runnable killEtcd;
   private final Registry registry;
+
+  /** The registry with the layout in which servers register and clients look for them. */
+  private Registry discovery;
+
   private final List<Server> servers = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
   private volatile boolean isOver;
@@ -79,6 +83,7 @@ abstract class ChannelScenarios {
       channel = ClientInterceptors.intercept(fake.channel(), connection);
     }
     registry = Registry.connect(EtcdAddress.of(channel), PATIENT);
+    discovery = registry;
   }
 
   @AfterEach
@@ -130,7 +135,7 @@ abstract class ChannelScenarios {
             .start();
     servers.add(server);
     Registration registration =
-        registry.register(
+        discovery.register(
             Instance.of("orders", "127.0.0.1")
                 .port(Instance.GRPC, server.getPort())
                 .metadata("version", version));
@@ -139,6 +144,10 @@ abstract class ChannelScenarios {
   }
 
   private KVGrpc.KVBlockingStub client(String target) {
+    return client(target, discovery);
+  }
+
+  private KVGrpc.KVBlockingStub client(String target, Registry registry) {
     // #region channel
     ManagedChannel channel =
         Grpc.newChannelBuilder(target, InsecureChannelCredentials.create())
@@ -201,6 +210,20 @@ abstract class ChannelScenarios {
     second.update(instance -> instance.status(Instance.Status.DRAINING));
     awaitAnswers(client, 1L, 3L);
     awaitAnswers(client("registry:///orders?version=2"), 3L);
+  }
+
+  @Test
+  void channels_find_servers_in_the_layouts_of_other_languages() throws Exception {
+    for (ServiceLayout layout : List.of(ServiceLayout.endpoints("a"), ServiceLayout.hostPort(""))) {
+      discovery = registry.withLayout(layout);
+      serve(1, "1");
+      Registration second = serve(2, "2");
+      KVGrpc.KVBlockingStub client = client("registry:///orders");
+      awaitAnswers(client, 1L, 2L);
+      second.update(instance -> instance.status(Instance.Status.DRAINING));
+      awaitAnswers(client, 1L);
+    }
+    assertThat(registry.services().join()).isEmpty();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.quorate.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.etcd.api.KVGrpc;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -92,6 +94,116 @@ abstract class LockScenarios {
     assertThat(held.isHeld()).isFalse();
     assertLost(held.put("state", new byte[] {2}));
     assertLost(held.delete("state"));
+  }
+
+  @Test
+  void a_try_lock_takes_a_free_lock_and_leaves_a_held_one() throws Exception {
+    for (Duration wait : List.of(Duration.ZERO, Duration.ofSeconds(-1))) {
+      HeldLock held = one.lock("jobs", wait).orElseThrow();
+      assertThat(other.lock("jobs", wait)).isEmpty();
+      assertThat(world.all(KEYS)).hasSize(1);
+      held.close();
+    }
+  }
+
+  @Test
+  void a_wait_that_is_shorter_than_a_round_trip_takes_a_free_lock() {
+    first.hold(KVGrpc.getTxnMethod());
+    CompletableFuture<HeldLock> lock = one.lockWithin("jobs", Duration.ofNanos(1));
+    world.pass(Duration.ofMillis(200));
+    assertThat(lock).isNotDone();
+    first.deliverAll();
+    assertThat(await(lock).isHeld()).isTrue();
+  }
+
+  @Test
+  void a_try_lock_is_not_blocked_by_a_release_that_is_in_flight() {
+    assumeTrue(kind == World.Kind.VIRTUAL);
+    HeldLock held = await(one.lock("jobs"));
+    List<Runnable> delayed = new ArrayList<>();
+    first.network = () -> delayed::add;
+    held.close();
+    first.network = () -> Runnable::run;
+    CompletableFuture<HeldLock> next = one.lockWithin("jobs", Duration.ZERO);
+    world.pass(Duration.ofMillis(200));
+    while (!delayed.isEmpty()) {
+      delayed.removeFirst().run();
+    }
+    assertThat(await(next).token()).isGreaterThan(held.token());
+  }
+
+  @Test
+  void a_limited_wait_ends_with_the_lock_or_without_a_key() {
+    HeldLock held = await(one.lock("jobs"));
+    CompletableFuture<HeldLock> brief = other.lockWithin("jobs", Duration.ofMillis(300));
+    world.await(() -> assertThat(brief).isCancelled());
+    assertThat(world.all(KEYS)).hasSize(1);
+    CompletableFuture<HeldLock> patient = other.lockWithin("jobs", Duration.ofDays(365_000));
+    world.await(() -> assertThat(world.all(KEYS)).hasSize(2));
+    held.close();
+    assertThat(await(patient).isHeld()).isTrue();
+  }
+
+  private void assertUnavailable(CompletableFuture<HeldLock> lock) {
+    world.await(() -> assertThat(lock).isDone());
+    assertThatThrownBy(lock::join)
+        .cause()
+        .isInstanceOf(RegistryUnavailableException.class)
+        .hasMessageStartingWith("lock: 'jobs' was not acquired, because etcd is unavailable (");
+  }
+
+  @Test
+  void an_outage_is_not_mistaken_for_a_held_lock() {
+    first.kill();
+    assertUnavailable(one.lockWithin("jobs", Duration.ZERO));
+    second.suspend();
+    assertUnavailable(other.lockWithin("jobs", Duration.ofMillis(100)));
+    first.heal();
+    second.heal();
+    // The failures from before are not held against the next attempt.
+    assertThat(await(one.lockWithin("jobs", Duration.ofSeconds(30))).isHeld()).isTrue();
+  }
+
+  @Test
+  void an_outage_during_the_wait_is_reported() {
+    assumeTrue(kind == World.Kind.VIRTUAL);
+    await(one.lock("jobs"));
+    CompletableFuture<HeldLock> waiting = other.lockWithin("jobs", Duration.ofSeconds(2));
+    world.pass(Duration.ofSeconds(1));
+    second.kill();
+    assertUnavailable(waiting);
+  }
+
+  @Test
+  void a_thread_that_holds_a_lock_does_not_wait_for_itself() throws Exception {
+    HeldLock held = one.lock("jobs", Duration.ZERO).orElseThrow();
+    assertThat(one.lock("jobs", Duration.ofDays(1))).isEmpty();
+    assertThat(held.isHeld()).isTrue();
+
+    FutureTask<Optional<HeldLock>> another =
+        new FutureTask<>(() -> one.lock("jobs", Duration.ofDays(1)));
+    Thread.ofPlatform().start(another);
+    while (world.all(KEYS).size() < 2) {
+      assertThat(Thread.interrupted()).isFalse();
+    }
+    held.close();
+    another.get().orElseThrow().close();
+    assertThat(one.lock("jobs", Duration.ZERO)).isPresent();
+  }
+
+  @Test
+  void any_text_names_a_lock_of_its_own() throws Exception {
+    for (String name : List.of("order:42/a", "order:42%2Fa", "order:42", "订单 42", "/")) {
+      assertThat(one.lock(name, Duration.ZERO)).as(name).isPresent();
+      assertThat(other.lock(name, Duration.ZERO)).as(name).isEmpty();
+    }
+    assertThat(await(one.campaign("shard:7", "one")).isHeld()).isTrue();
+    for (String wrong : List.of("", " ", "a\n", "x".repeat(201))) {
+      assertThatThrownBy(() -> one.lock(wrong))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageStartingWith("lock: '");
+    }
+    assertThatThrownBy(() -> one.election("")).hasMessageStartingWith("election: ''");
   }
 
   /** Its lease lives from when etcd has given it, not from when it was first asked for. */

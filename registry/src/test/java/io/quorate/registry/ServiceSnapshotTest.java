@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ServiceSnapshotTest {
@@ -16,8 +17,9 @@ class ServiceSnapshotTest {
       Instance.of("orders", "leaving").zone("a").status(Instance.Status.DRAINING);
 
   private static Map<String, Integer> choices(Instance... instances) {
+    int held = (int) Stream.of(instances).filter(each -> !each.metadata().isEmpty()).count();
     ServiceSnapshot snapshot =
-        new ServiceSnapshot("orders", List.of(instances), 0, new Freshness.Live(1));
+        new ServiceSnapshot("orders", List.of(instances), held, new Freshness.Live(1));
     Random random = new Random(1);
     Map<String, Integer> chosen = new HashMap<>();
     for (int i = 0; i < 1_000; i++) {
@@ -33,6 +35,21 @@ class ServiceSnapshotTest {
     Map<String, Integer> chosen = choices(NEAR, SMALL, FAR, LEAVING);
     assertThat(chosen).containsOnlyKeys("near", "small");
     assertThat(chosen.get("near")).isBetween(750, 850);
+  }
+
+  @Test
+  void weight_zero_gets_calls_only_if_no_instance_has_a_weight() {
+    assertThat(choices(NEAR.weight(0), SMALL.weight(1))).containsOnlyKeys("small");
+    assertThat(choices(NEAR.weight(0), FAR)).containsOnlyKeys("far");
+    assertThat(choices(NEAR.weight(0), SMALL.weight(0)).get("near")).isBetween(450, 550);
+  }
+
+  @Test
+  void held_instances_are_the_last_resort() {
+    Instance held = NEAR.metadata(ServiceSnapshot.HELD, "true");
+    assertThat(choices(held, FAR)).containsOnlyKeys("far");
+    assertThat(choices(held, SMALL.weight(0))).containsOnlyKeys("small");
+    assertThat(choices(held, LEAVING)).containsOnlyKeys("near");
   }
 
   @Test

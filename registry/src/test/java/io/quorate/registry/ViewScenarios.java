@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -202,6 +204,39 @@ abstract class ViewScenarios {
   }
 
   @Test
+  void an_idle_view_stays_live_on_one_stream() {
+    register(1);
+    awaitPorts(1);
+    awaitFreshness(Freshness.Live.class);
+    // Its watcher starts above the store's revision, and nothing is written afterwards.
+    ServiceView idle = clients.view("payments");
+    world.await(() -> assertThat(idle.first()).isCompleted());
+    var stale = idle.when(now -> !(now.freshness() instanceof Freshness.Live));
+    long streams = faults.count(WatchGrpc.getWatchMethod());
+    world.compact();
+    world.pass(world.config().silence().multipliedBy(3));
+    assertThat(stale).isNotDone();
+    assertThat(faults.count(WatchGrpc.getWatchMethod())).isEqualTo(streams);
+    register(2);
+    awaitPorts(1, 2);
+  }
+
+  @Test
+  void a_stale_view_reports_the_reason() {
+    awaitFreshness(Freshness.Live.class);
+    assertThat(view.failure()).isEmpty();
+    List<String> reasons = new CopyOnWriteArrayList<>();
+    view.onFailure(reasons::add);
+    faults.kill();
+    world.await(() -> assertThat(reasons).isNotEmpty());
+    assertThat(reasons.getFirst()).contains("UNAVAILABLE");
+    assertThat(view.failure()).isPresent();
+    faults.heal();
+    awaitFreshness(Freshness.Live.class);
+    assertThat(view.failure()).isEmpty();
+  }
+
+  @Test
   void a_listener_that_fails_is_called_again() {
     view.onChange(
         snapshot -> {
@@ -261,7 +296,19 @@ abstract class ViewScenarios {
       world.delete(KEYS + i);
     }
     world.await(() -> assertThat(view.current().held()).isEqualTo(10));
-    assertThat(view.current().serving()).hasSize(11);
+    ServiceSnapshot holding = view.current();
+    assertThat(holding.serving()).hasSize(11);
+    assertThat(holding.instances().stream().filter(each -> !holding.isHeld(each)))
+        .extracting(Instance::id)
+        .containsExactly("last");
+    Random random = new Random(1);
+    assertThat(Stream.generate(() -> holding.choose(any -> true, random).orElseThrow()).limit(100))
+        .extracting(Instance::id)
+        .containsOnly("last");
+    world.put(KEYS + 0, "{\"host\":\"h\"}");
+    world.await(() -> assertThat(view.current().held()).isEqualTo(9));
+    assertThat(view.current().instances().getFirst().metadata()).isEmpty();
+    world.delete(KEYS + 0);
     world.pass(world.config().hold());
     world.await(() -> assertThat(view.current().serving()).hasSize(1));
   }

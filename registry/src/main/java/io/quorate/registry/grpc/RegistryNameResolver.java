@@ -2,6 +2,7 @@ package io.quorate.registry.grpc;
 
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
+import io.grpc.LoadBalancerRegistry;
 import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
@@ -15,25 +16,38 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a channel the instances of a service, and each change of them. */
+/**
+ * Reports the instances of a service to a gRPC channel, and every change of them. During an outage
+ * of etcd the channel keeps the last known instances; if there are none, calls fail with {@code
+ * UNAVAILABLE}, etcd's address and the reason.
+ */
 final class RegistryNameResolver extends NameResolver {
   /** The instance behind an address. */
   static final Attributes.Key<Instance> INSTANCE =
       Attributes.Key.create("io.quorate.registry.instance");
 
   /**
-   * The policies of a channel that says nothing else: of many instances a stable subset, of these
-   * none that fails more than others, and of the rest the less loaded one of two.
+   * Returns the default load balancing config: a stable subset of the instances, without outliers,
+   * balanced by load. The first two are experimental policies of gRPC, and each is left out if the
+   * gRPC in use does not have it.
    */
-  private static List<Map<String, ?>> balancing(@Nullable String zone) {
+  static List<Map<String, ?>> balancing(@Nullable String zone, LoadBalancerRegistry available) {
+    List<Map<String, ?>> leastLoaded =
+        policy(
+            LeastLoadedLoadBalancerProvider.NAME,
+            zone == null ? Map.of() : Map.of(LeastLoadedLoadBalancerProvider.ZONE, zone));
     Map<String, ?> outliers =
         Map.of(
             "interval",
@@ -43,15 +57,23 @@ final class RegistryNameResolver extends NameResolver {
             "maxEjectionPercent",
             50.0,
             "failurePercentageEjection",
-            Map.of("minimumHosts", 3.0, "requestVolume", 20.0),
-            "childPolicy",
-            policy(
-                LeastLoadedLoadBalancerProvider.NAME,
-                zone == null ? Map.of() : Map.of(LeastLoadedLoadBalancerProvider.ZONE, zone)));
-    Map<String, ?> subset =
-        Map.of(
-            "subsetSize", 50.0, "childPolicy", policy("outlier_detection_experimental", outliers));
-    return policy("random_subsetting_experimental", subset);
+            Map.of("minimumHosts", 3.0, "requestVolume", 20.0));
+    List<Map<String, ?>> healthy =
+        wrap(available, "outlier_detection_experimental", outliers, leastLoaded);
+    return wrap(available, "random_subsetting_experimental", Map.of("subsetSize", 50.0), healthy);
+  }
+
+  private static List<Map<String, ?>> wrap(
+      LoadBalancerRegistry available,
+      String name,
+      Map<String, ?> settings,
+      List<Map<String, ?>> child) {
+    if (available.getProvider(name) == null) {
+      return child;
+    }
+    Map<String, Object> config = new HashMap<>(settings);
+    config.put("childPolicy", child);
+    return policy(name, config);
   }
 
   /**
@@ -102,7 +124,9 @@ final class RegistryNameResolver extends NameResolver {
       config.putAll(own);
     }
     if (!config.containsKey("loadBalancingPolicy")) {
-      config.putIfAbsent("loadBalancingConfig", balancing(registry.config().zone()));
+      config.putIfAbsent(
+          "loadBalancingConfig",
+          balancing(registry.config().zone(), LoadBalancerRegistry.getDefaultRegistry()));
     }
     serviceConfig = args.getServiceConfigParser().parseServiceConfig(config);
   }
@@ -115,14 +139,24 @@ final class RegistryNameResolver extends NameResolver {
   @Override
   public void start(Listener2 listener) {
     told = listener;
+    AtomicReference<String> lastFailure = new AtomicReference<>("");
     var unused = view.onChange(snapshot -> tell(listener));
+    var unusedToo =
+        view.onFailure(
+            why -> {
+              // gRPC logs every error that it is given, and asks again by itself with a backoff.
+              if (!why.equals(lastFailure.getAndSet(why))
+                  && view.current().serving().stream().noneMatch(target::accepts)) {
+                tell(listener);
+              }
+            });
   }
 
   /** A server could not be reached: its name may have another address now. */
   @Override
   public void refresh() {
     Listener2 listener = told;
-    if (listener != null && !(view.current().freshness() instanceof Freshness.Unknown)) {
+    if (listener != null) {
       lookups.execute(() -> tell(listener));
     }
   }
@@ -130,28 +164,35 @@ final class RegistryNameResolver extends NameResolver {
   /** On a thread that may wait for DNS. */
   private void tell(Listener2 listener) {
     long turn = turns.incrementAndGet();
+    Optional<String> failure = view.failure();
     ServiceSnapshot snapshot = view.current();
-    List<EquivalentAddressGroup> addresses = new ArrayList<>();
+    if (snapshot.freshness() instanceof Freshness.Unknown && failure.isEmpty()) {
+      return; // Calls wait for the first result.
+    }
+    // Two keys may have one address, for example while a restarted instance's old key is held.
+    Map<InetSocketAddress, EquivalentAddressGroup> addresses = new LinkedHashMap<>();
     List<String> unresolved = new ArrayList<>();
-    for (Instance each : snapshot.serving()) {
+    for (Instance each :
+        snapshot.serving().stream().sorted(Comparator.comparing(snapshot::isHeld)).toList()) {
       Integer port = each.ports().get(Instance.GRPC);
       if (port != null && target.accepts(each)) {
         InetAddress host = resolve(each.host());
         if (host == null) {
           unresolved.add(each.host());
         } else {
-          addresses.add(
+          InetSocketAddress address = new InetSocketAddress(host, port);
+          addresses.putIfAbsent(
+              address,
               new EquivalentAddressGroup(
-                  new InetSocketAddress(host, port),
-                  Attributes.newBuilder().set(INSTANCE, each).build()));
+                  address, Attributes.newBuilder().set(INSTANCE, each).build()));
         }
       }
     }
     resolved.keySet().retainAll(snapshot.instances().stream().map(Instance::host).toList());
     StatusOr<List<EquivalentAddressGroup>> result =
         addresses.isEmpty()
-            ? StatusOr.fromStatus(nothing(snapshot, unresolved))
-            : StatusOr.fromValue(addresses);
+            ? StatusOr.fromStatus(nothing(snapshot, unresolved, failure))
+            : StatusOr.fromValue(List.copyOf(addresses.values()));
     context.execute(
         () -> {
           if (turn > lastTurn) { // DNS may have answered a later question sooner.
@@ -177,15 +218,24 @@ final class RegistryNameResolver extends NameResolver {
     }
   }
 
-  private Status nothing(ServiceSnapshot snapshot, List<String> unresolved) {
-    return unresolved.isEmpty()
-        ? Status.UNAVAILABLE
-            .withDescription(
-                "%s: no instance takes calls (%d are registered)"
-                    .formatted(target, snapshot.instances().size()))
-            .withCause(new NoServersException())
-        : Status.UNAVAILABLE.withDescription(
-            "%s: no address for %s (expected: names that DNS knows)".formatted(target, unresolved));
+  /**
+   * Returns the status of calls while there is no address. It is {@code UNAVAILABLE} even if etcd
+   * has rejected the password: another code would be mistaken for a response of the service.
+   */
+  private Status nothing(
+      ServiceSnapshot snapshot, List<String> unresolved, Optional<String> failure) {
+    if (!unresolved.isEmpty()) {
+      return Status.UNAVAILABLE.withDescription(
+          "%s: no address for %s (expected: names that DNS knows)".formatted(target, unresolved));
+    }
+    String instances =
+        snapshot.freshness() instanceof Freshness.Unknown
+            ? "the instances are unknown"
+            : "no instance takes calls (%d are registered)".formatted(snapshot.instances().size());
+    String etcd = failure.map(why -> "; reading them from etcd failed: " + why).orElse("");
+    return Status.UNAVAILABLE
+        .withDescription(target + ": " + instances + etcd)
+        .withCause(new NoServersException());
   }
 
   @Override

@@ -1,0 +1,171 @@
+package io.quorate.registry;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import java.util.UUID;
+
+/**
+ * Where and how libraries of other languages store the instances of services in etcd. Pass a layout
+ * to {@link Registry#withLayout} to discover their services, and to register instances that their
+ * clients can discover. Immutable.
+ *
+ * <pre>{@code
+ * Registry goZero = registry.withLayout(ServiceLayout.hostPort(""));
+ * ServiceView users = goZero.view("user.rpc"); // reads user.rpc/7587869 = 10.0.0.7:8080
+ * }</pre>
+ *
+ * <p>In both layouts the keys of a service start with {@code PREFIX/SERVICE/}, and a view reads
+ * values of either format. The layouts have no status, which has three consequences: a registered
+ * instance has a key only while it is {@code SERVING}; {@link Registry#drain} is not supported; and
+ * instances that disappear are never {@linkplain ServiceSnapshot#held() held}, because a deleted
+ * key is also how an instance shuts down gracefully.
+ */
+public final class ServiceLayout {
+  private static final int PREFIX_CHARS_MAX = 1_000;
+
+  private enum Format {
+    QUORATE,
+    ENDPOINTS,
+    HOST_PORT
+  }
+
+  private final Format format;
+
+  /** Empty, or ends with a slash. */
+  private final String root;
+
+  private final String protocol;
+
+  private ServiceLayout(Format format, String prefix, String protocol) {
+    if (requireNonNull(prefix, "prefix").length() > PREFIX_CHARS_MAX
+        || prefix.chars().anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException(
+          "prefix: '%s' (expected: at most %d characters, and no control characters)"
+              .formatted(prefix, PREFIX_CHARS_MAX));
+    }
+    if (requireNonNull(protocol, "protocol").isBlank()) {
+      throw new IllegalArgumentException("protocol: blank (expected: a name such as http)");
+    }
+    this.format = format;
+    this.root = prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";
+    this.protocol = protocol;
+  }
+
+  /**
+   * Returns the layout of etcd's Go package {@code naming/endpoints}, which its gRPC resolver
+   * reads: the key {@code PREFIX/SERVICE/ID} with the value {@code
+   * {"Op":0,"Addr":"host:port","Metadata":null}}. Go clients dial {@code etcd:///PREFIX/SERVICE}.
+   *
+   * @param prefix the part of the keys before the service's name, with or without the final slash;
+   *     may be empty
+   */
+  public static ServiceLayout endpoints(String prefix) {
+    return new ServiceLayout(Format.ENDPOINTS, prefix, Instance.GRPC);
+  }
+
+  /**
+   * Returns the layout of go-zero: the key {@code PREFIX/SERVICE/NUMBER} with the value {@code
+   * host:port}. go-zero's setting {@code Etcd.Key} is {@code PREFIX/SERVICE}. As in go-zero, an
+   * instance is identified by its address, which becomes its id in views.
+   *
+   * @param prefix the part of the keys before the service's name, with or without the final slash;
+   *     empty for a key such as {@code user.rpc}
+   */
+  public static ServiceLayout hostPort(String prefix) {
+    return new ServiceLayout(Format.HOST_PORT, prefix, Instance.GRPC);
+  }
+
+  /** Returns the registry's own layout. */
+  static ServiceLayout quorate(String prefix) {
+    return new ServiceLayout(Format.QUORATE, prefix, Instance.GRPC);
+  }
+
+  /**
+   * Returns a copy whose addresses have another protocol. A value holds a single port, which is the
+   * entry of this name in {@link Instance#ports}; {@code grpc} by default.
+   */
+  public ServiceLayout protocol(String name) {
+    return new ServiceLayout(format, root, name);
+  }
+
+  /** Returns whether values have a status and an owner, and operators can drain instances. */
+  boolean isQuorate() {
+    return format == Format.QUORATE;
+  }
+
+  /** Returns the prefix of the keys of all services. */
+  String root() {
+    return root;
+  }
+
+  /** Returns the prefix of the keys of a service. */
+  ByteString prefix(String service) {
+    return ByteString.copyFromUtf8(root + service + "/");
+  }
+
+  /** Returns a name for the view of a service that differs between layouts, and is a file name. */
+  String viewName(String service) {
+    return isQuorate() ? service : service + "@" + Long.toHexString(digest(toString()));
+  }
+
+  /**
+   * Returns the key of an instance.
+   *
+   * @throws IllegalArgumentException if this layout cannot describe the instance
+   */
+  ByteString key(Instance instance) {
+    if (!isQuorate() && !instance.ports().containsKey(protocol)) {
+      throw new IllegalArgumentException(
+          "ports: %s (expected: one named %s, or another protocol in the layout)"
+              .formatted(instance.ports(), protocol));
+    }
+    // go-zero uses the lease or a configured number. The lease can change, and is not the
+    // instance's alone; with a number derived from the id, a restarted instance replaces its key.
+    String id = instance.id();
+    String name = format == Format.HOST_PORT && !id.matches("\\d{1,18}") ? "" + digest(id) : id;
+    return prefix(instance.service()).concat(ByteString.copyFromUtf8(name));
+  }
+
+  private static long digest(String text) {
+    return UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).getMostSignificantBits() >>> 1;
+  }
+
+  /** Returns the value of an instance's key; empty if the instance must not have a key now. */
+  ByteString write(Instance instance, String owner, long epoch) {
+    if (isQuorate()) {
+      return StoredInstance.of(instance, owner, epoch).write();
+    }
+    Integer port = instance.ports().get(protocol);
+    if (port == null || instance.status() != Instance.Status.SERVING) {
+      return ByteString.EMPTY;
+    }
+    return ByteString.copyFromUtf8(
+        format == Format.ENDPOINTS
+            ? EndpointValue.json(instance, port)
+            : EndpointValue.address(instance.host(), port));
+  }
+
+  /**
+   * Reads a value of any of the formats.
+   *
+   * @param name the part of the key after {@link #prefix}
+   * @throws RuntimeException with the reason, if the value describes no instance
+   */
+  Instance read(String service, String name, ByteString value) {
+    String text = value.toStringUtf8().strip();
+    StoredInstance stored = text.startsWith("{") ? StoredInstance.read(value) : null;
+    if (stored != null && stored.host() != null) {
+      return stored.instance(service, isQuorate() || Instance.isId(name) ? name : stored.host());
+    }
+    Instance endpoint = EndpointValue.read(service, protocol, text);
+    boolean isKeyTheId = isQuorate() || (format == Format.ENDPOINTS && Instance.isId(name));
+    return isKeyTheId ? endpoint.id(name) : endpoint;
+  }
+
+  @Override
+  public String toString() {
+    return "ServiceLayout[%s, prefix=%s, protocol=%s]".formatted(format, root, protocol);
+  }
+}

@@ -1,0 +1,14 @@
+package io.quorate.registry;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The {@link LayoutScenarios} on the installed etcd. */
+@Tag("integration")
+final class InstalledLayoutTest extends LayoutScenarios {
+  InstalledLayoutTest(@TempDir Path directory) throws IOException {
+    super(World.Kind.INSTALLED, directory);
+  }
+}
