@@ -15,6 +15,7 @@
     <unpublished>false</unpublished>
     <module.name>io.quorate.registry.spring</module.name>
     <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-cloud-commons.version>5.1.0</spring-cloud-commons.version>
     <!-- The parent names an older one for transactions; this is the one of Spring Boot. -->
     <spring.version>7.1.0</spring.version>
@@ -56,6 +57,38 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-registry</artifactId>
     </dependency>
+    <dependency>
+      <!-- Declared directly, so that Maven prefers these to an older gRPC that another library brings, such as jetcd. -->
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-core</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-util</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-protobuf</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
     <!-- All of Spring is the application's: it chooses the versions and the parts. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -81,6 +114,31 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-loadbalancer</artifactId>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <!-- Only to compile the health indicator for Spring Boot 3, which has its types in other packages. -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator-autoconfigure</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- javac reads the annotations of Actuator's classes. -->
@@ -140,6 +198,17 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- These tests run on Spring Boot 4; .ci/versions covers the other releases. -->
+          <classpathDependencyExcludes>
+            <exclude>org.springframework.boot:spring-boot-actuator</exclude>
+            <exclude>org.springframework.boot:spring-boot-actuator-autoconfigure</exclude>
+          </classpathDependencyExcludes>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -147,6 +216,9 @@
             <configuration>
               <ignoredUnusedDeclaredDependencies combine.children="append">
                 <ignored>com.fasterxml.jackson.core:jackson-annotations</ignored>
+                <!-- Declared for their versions. -->
+                <ignored>io.grpc:*</ignored>
+                <ignored>com.google.protobuf:protobuf-java</ignored>
                 <!-- Found by name while running. -->
                 <ignored>com.stoyanr:evictor</ignored>
                 <ignored>org.slf4j:jcl-over-slf4j</ignored>

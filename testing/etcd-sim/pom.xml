@@ -72,11 +72,11 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
     </dependency>
-    <!-- A client that users have; its own version, because no other module uses it. -->
+    <!-- A client that users have. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
-      <version>0.8.7</version>
+      <version>${jetcd.version}</version>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
