@@ -7,97 +7,120 @@ import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.TlsChannelCredentials;
+import io.quorate.core.internal.Minimum;
 import java.net.URI;
-import java.net.URISyntaxException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Where etcd is, and who calls it. Immutable.
+ * The endpoints of an etcd cluster and the credentials to connect with. Immutable.
  *
  * <pre>{@code
  * EtcdAddress.of("https://a:2379", "https://b:2379").user("orders", password)
  * }</pre>
+ *
+ * <p>The factory methods throw {@link IllegalStateException} if the application's gRPC, protobuf or
+ * OpenTelemetry is older than the registry supports, or if gRPC's transport does not fit its core.
+ *
+ * @see JetcdAddress
  */
 public final class EtcdAddress {
-  /** Values may have 1.5 MiB each. */
-  private static final int MESSAGE_BYTES_MAX = 64 << 20;
+  /** A response holds many values of up to 1.5 MiB each. */
+  static final int MESSAGE_BYTES_MAX = 64 << 20;
 
-  private final List<URI> members;
+  /** Chooses the transport and its security for the channel to a member. */
+  interface Transport {
+    ManagedChannelBuilder<?> builder(MemberUrl member);
+
+    /** Returns the same transport with other credentials. */
+    default Transport with(ChannelCredentials credentials) {
+      return member -> standard(member, credentials);
+    }
+  }
+
+  private final List<MemberUrl> members;
   private final List<Channel> channels;
-  private final Optional<ChannelCredentials> credentials;
+  private final Transport transport;
   private final String user;
   private final String password;
 
   private EtcdAddress(
-      List<URI> members,
+      List<MemberUrl> members,
       List<Channel> channels,
-      Optional<ChannelCredentials> credentials,
+      Transport transport,
       String user,
       String password) {
     this.members = members;
     this.channels = channels;
-    this.credentials = credentials;
+    this.transport = transport;
     this.user = user;
     this.password = password;
   }
 
   /**
-   * The members of a cluster.
+   * Returns the address of a cluster with these members.
    *
-   * @param urls for clients, such as {@code http://10.0.0.1:2379}; with {@code https} the JDK's
-   *     authorities are trusted unless {@link #credentials} says otherwise
+   * @param urls client URLs such as {@code http://10.0.0.1:2379}; {@code https} uses the JDK's
+   *     trust store unless {@link #credentials} are set
+   * @throws IllegalArgumentException if there is no URL, or one lacks the scheme, host or port
    */
   public static EtcdAddress of(String... urls) {
     if (urls.length == 0) {
       throw new IllegalArgumentException("urls: none (expected: those of the members)");
     }
-    List<URI> members = List.of(urls).stream().map(EtcdAddress::member).toList();
-    return new EtcdAddress(members, List.of(), Optional.empty(), "", "");
-  }
-
-  private static URI member(String url) {
-    try {
-      URI member = new URI(url);
-      boolean isKnown = "http".equals(member.getScheme()) || "https".equals(member.getScheme());
-      if (isKnown && member.getHost() != null && member.getPort() >= 0) {
-        return member;
-      }
-    } catch (URISyntaxException wrong) {
-      // Refused below.
-    }
-    throw new IllegalArgumentException(
-        "url: '%s' (expected: one like http://10.0.0.1:2379)".formatted(url));
+    EtcdAddress address = of(Stream.of(urls).map(MemberUrl::parse).toList(), EtcdAddress::byScheme);
+    GrpcArtifacts.requireDefaultTransport();
+    return address;
   }
 
   /**
-   * Channels of the application: one for each member. They stay open when the registry is closed.
+   * Returns an address that uses the application's own channels, one for each member. They stay
+   * open when the registry is closed.
    */
   public static EtcdAddress of(Channel... channels) {
     if (channels.length == 0) {
       throw new IllegalArgumentException("channels: none (expected: one for each member)");
     }
-    return new EtcdAddress(List.of(), List.of(channels), Optional.empty(), "", "");
+    requireLibraries();
+    return new EtcdAddress(List.of(), List.of(channels), EtcdAddress::byScheme, "", "");
   }
 
-  /** The same with certificates, as gRPC takes them. */
+  static EtcdAddress of(List<MemberUrl> members, Transport transport) {
+    requireLibraries();
+    return new EtcdAddress(members, List.of(), transport, "", "");
+  }
+
+  /** Every registry starts from an address, so this runs before any generated class is loaded. */
+  static void requireLibraries() {
+    Minimum.require(
+        EtcdAddress.class, Minimum.GRPC_DISCOVERY, Minimum.PROTOBUF, Minimum.OPENTELEMETRY);
+  }
+
+  /**
+   * Returns a copy that connects with these gRPC credentials, such as certificates for mutual TLS.
+   *
+   * @throws IllegalStateException if this address comes from jetcd, whose builder configures TLS
+   */
   public EtcdAddress credentials(ChannelCredentials own) {
-    return new EtcdAddress(members, channels, Optional.of(own), user, password);
+    return new EtcdAddress(
+        members, channels, transport.with(requireNonNull(own, "own")), user, password);
   }
 
-  /** The same for a user of etcd. */
+  /** Returns a copy that authenticates as an etcd user. */
   public EtcdAddress user(String name, String itsPassword) {
     return new EtcdAddress(
         members,
         channels,
-        credentials,
+        transport,
         requireNonNull(name, "name"),
         requireNonNull(itsPassword, "itsPassword"));
   }
 
   List<URI> members() {
-    return members;
+    return members.stream().map(MemberUrl::uri).toList();
   }
 
   String user() {
@@ -112,26 +135,37 @@ public final class EtcdAddress {
     return channels;
   }
 
-  /** New channels to the members. */
+  /** Opens a channel to each member. The caller shuts them down. */
   List<ManagedChannel> connect() {
-    return members.stream().map(this::connect).toList();
+    List<ManagedChannel> opened = new ArrayList<>();
+    try {
+      for (MemberUrl member : members) {
+        opened.add(transport.builder(member).disableRetry().build());
+      }
+      return List.copyOf(opened);
+    } catch (LinkageError mixed) {
+      throw GrpcArtifacts.mixed(mixed);
+    } finally {
+      if (opened.size() < members.size()) {
+        opened.forEach(ManagedChannel::shutdownNow);
+      }
+    }
   }
 
-  private ManagedChannel connect(URI member) {
-    ChannelCredentials used =
-        credentials.orElseGet(
-            () ->
-                "https".equals(member.getScheme())
-                    ? TlsChannelCredentials.create()
-                    : InsecureChannelCredentials.create());
-    return Grpc.newChannelBuilderForAddress(member.getHost(), member.getPort(), used)
-        .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-        .disableRetry()
-        .build();
+  private static ManagedChannelBuilder<?> byScheme(MemberUrl member) {
+    return standard(
+        member,
+        member.isTls() ? TlsChannelCredentials.create() : InsecureChannelCredentials.create());
+  }
+
+  private static ManagedChannelBuilder<?> standard(
+      MemberUrl member, ChannelCredentials credentials) {
+    return Grpc.newChannelBuilder(member.target(), credentials)
+        .maxInboundMessageSize(MESSAGE_BYTES_MAX);
   }
 
   @Override
   public String toString() {
-    return members.isEmpty() ? channels.toString() : members.toString();
+    return members.isEmpty() ? channels.toString() : members().toString();
   }
 }

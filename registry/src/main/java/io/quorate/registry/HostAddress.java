@@ -22,7 +22,7 @@ final class HostAddress {
     return Stream.concat(members.stream().flatMap(HostAddress::towards), ofInterfaces())
         .filter(each -> !each.isLoopbackAddress() && !each.isAnyLocalAddress())
         .filter(each -> !each.isLinkLocalAddress())
-        .map(InetAddress::getHostAddress)
+        .map(HostAddress::withoutZone)
         .findFirst()
         .orElseThrow(
             () ->
@@ -31,10 +31,16 @@ final class HostAddress {
                         + " (expected: one, or Instance.of(service, host))"));
   }
 
+  /** An IPv6 zone such as {@code %eth0} has a meaning only on this machine. */
+  static String withoutZone(InetAddress address) {
+    return address.getHostAddress().replaceFirst("%.*", "");
+  }
+
   /** Connecting a datagram socket sends nothing; it only asks the system for the route. */
-  private static Stream<InetAddress> towards(URI member) {
+  private static Stream<InetAddress> towards(URI url) {
+    MemberUrl member = MemberUrl.of(url);
     try (DatagramSocket socket = new DatagramSocket()) {
-      socket.connect(new InetSocketAddress(member.getHost(), member.getPort()));
+      socket.connect(new InetSocketAddress(member.host(), member.port()));
       return Stream.of(socket.getLocalAddress());
     } catch (IOException | RuntimeException notReachable) {
       return Stream.empty();

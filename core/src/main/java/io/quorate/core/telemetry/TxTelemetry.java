@@ -13,6 +13,7 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
+import io.quorate.core.internal.Minimum;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.TxId;
@@ -67,6 +68,7 @@ public final class TxTelemetry implements CallScope, AutoCloseable {
 
   private TxTelemetry(
       OpenTelemetry openTelemetry, Ticker ticker, Function<TxId, SpanContext> origins) {
+    Minimum.require(TxTelemetry.class, Minimum.OPENTELEMETRY);
     String version = ScopeVersion.of(TxTelemetry.class);
     this.tracer = openTelemetry.tracerBuilder(SCOPE).setInstrumentationVersion(version).build();
     this.meter = openTelemetry.meterBuilder(SCOPE).setInstrumentationVersion(version).build();

@@ -2,6 +2,7 @@ package io.quorate.registry.grpc;
 
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
+import io.quorate.core.internal.Minimum;
 import io.quorate.registry.Registry;
 import java.net.URI;
 import java.util.Map;
@@ -19,17 +20,27 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class RegistryNameResolverProvider extends NameResolverProvider {
-  /** The registry of a channel. */
+  /**
+   * gRPC initializes every provider when the first channel is built, and an error here would fail
+   * all of the application's channels. Before gRPC 1.70 the type of the keys does not exist.
+   */
+  private static final boolean HAS_KEYS =
+      Minimum.GRPC_DISCOVERY.violation(RegistryNameResolverProvider.class).isEmpty();
+
+  /** The registry that a channel resolves its target in. */
+  @SuppressWarnings("NullAway") // Null only where no registry can be created.
   public static final NameResolver.Args.Key<Registry> REGISTRY =
-      NameResolver.Args.Key.create("io.quorate.registry");
+      HAS_KEYS ? NameResolver.Args.Key.create("io.quorate.registry") : null;
 
   /**
-   * The service config of a channel, as {@code ManagedChannelBuilder.defaultServiceConfig} takes
-   * it: timeouts, retries and the like. gRPC ignores the default one where a resolver has its own,
-   * as this one does. Without a load balancing policy it gets that of the registry.
+   * The service config of a channel, in the form that {@code
+   * ManagedChannelBuilder.defaultServiceConfig} takes: timeouts, retries and so on. gRPC ignores
+   * the default config when a resolver supplies one, as this resolver does. A config without a load
+   * balancing policy gets the registry's.
    */
+  @SuppressWarnings("NullAway") // As above.
   public static final NameResolver.Args.Key<Map<String, ?>> SERVICE_CONFIG =
-      NameResolver.Args.Key.create("io.quorate.registry.service_config");
+      HAS_KEYS ? NameResolver.Args.Key.create("io.quorate.registry.service_config") : null;
 
   private static final String SCHEME = "registry";
 
@@ -59,6 +70,7 @@ public final class RegistryNameResolverProvider extends NameResolverProvider {
     if (!SCHEME.equals(target.getScheme())) {
       return null;
     }
+    Minimum.require(RegistryNameResolverProvider.class, Minimum.GRPC_DISCOVERY);
     Registry registry = args.getArg(REGISTRY);
     if (registry == null) {
       throw new IllegalArgumentException(

@@ -3,6 +3,7 @@ package io.quorate.core.tx.remote.grpc;
 import static java.util.Objects.requireNonNull;
 
 import io.grpc.stub.AbstractStub;
+import io.quorate.core.internal.Minimum;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.remote.TraceHeaders;
@@ -36,6 +37,7 @@ public final class GrpcParticipant<S extends AbstractStub<S>> {
 
   /** A participant behind {@code stub}, with {@link TraceHeaders#current()}. */
   public static <S extends AbstractStub<S>> GrpcParticipant<S> of(S stub) {
+    Minimum.require(GrpcParticipant.class, Minimum.GRPC);
     return new GrpcParticipant<>(requireNonNull(stub, "stub"), TraceHeaders.current());
   }
 

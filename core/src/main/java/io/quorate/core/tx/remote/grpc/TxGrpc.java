@@ -9,6 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.core.internal.Minimum;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.remote.ForeignText;
@@ -56,6 +57,7 @@ public final class TxGrpc {
    * reach the service.
    */
   public static ServerInterceptor serverInterceptor() {
+    Minimum.require(TxGrpc.class, Minimum.GRPC);
     return new TxServerInterceptor();
   }
 
