@@ -126,6 +126,16 @@
       <artifactId>netty-transport</artifactId>
     </dependency>
     <dependency>
+      <!-- Declared directly, because an older grpc-netty would bring these two from Netty 4.1. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler-proxy</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-unix-common</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>

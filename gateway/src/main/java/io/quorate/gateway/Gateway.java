@@ -6,6 +6,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.quorate.core.internal.Minimum;
 import io.quorate.gateway.internal.call.Backend;
 import io.quorate.gateway.internal.call.RequestMemory;
 import io.quorate.gateway.internal.call.RouteTable;
@@ -60,8 +61,14 @@ public final class Gateway implements AutoCloseable {
     this.file = file;
   }
 
+  private static void requireLibraries() {
+    Minimum.require(
+        Gateway.class, Minimum.GRPC_DISCOVERY, Minimum.PROTOBUF, Minimum.NETTY, Minimum.MICROMETER);
+  }
+
   /** A gateway for services that this program knows. */
   public static Builder builder() {
+    requireLibraries();
     return new Builder();
   }
 
@@ -73,6 +80,7 @@ public final class Gateway implements AutoCloseable {
    * @throws IOException if it cannot listen there
    */
   public static Gateway start(Path file, ClientInterceptor... filters) throws IOException {
+    requireLibraries();
     FileGateway started = FileGateway.start(file, List.of(filters));
     return new Gateway(started.server(), started.routes(), started);
   }
@@ -83,6 +91,7 @@ public final class Gateway implements AutoCloseable {
    * @throws GatewayConfigException if something in the file is wrong
    */
   public static List<String> routes(Path file) {
+    requireLibraries();
     try (LiveRoutes routes = new LiveRoutes(new CompositeMeterRegistry(), List.of())) {
       routes.change(GatewayFile.read(file));
       return routes.get().lines();

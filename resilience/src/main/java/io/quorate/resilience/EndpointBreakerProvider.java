@@ -5,10 +5,12 @@ import io.grpc.LoadBalancerProvider;
 import io.grpc.NameResolver.ConfigOrError;
 import io.grpc.Status;
 import io.grpc.util.GracefulSwitchLoadBalancer;
+import io.quorate.core.internal.Minimum;
 import io.quorate.core.time.Ticker;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The load-balancing policy {@code quorate_breaker}: another one, with a circuit breaker for each
@@ -58,6 +60,7 @@ public final class EndpointBreakerProvider extends LoadBalancerProvider {
 
   @Override
   public LoadBalancer newLoadBalancer(LoadBalancer.Helper helper) {
+    Minimum.require(EndpointBreakerProvider.class, Minimum.GRPC_DISCOVERY);
     return new EndpointBreakers(helper, Ticker.system());
   }
 
@@ -65,6 +68,10 @@ public final class EndpointBreakerProvider extends LoadBalancerProvider {
   @Override
   @SuppressWarnings("unchecked") // Each element is checked.
   public ConfigOrError parseLoadBalancingPolicyConfig(Map<String, ?> config) {
+    Optional<String> unsupported = Minimum.GRPC_DISCOVERY.violation(EndpointBreakerProvider.class);
+    if (unsupported.isPresent()) {
+      return ConfigOrError.fromError(Status.FAILED_PRECONDITION.withDescription(unsupported.get()));
+    }
     Object children = Objects.requireNonNullElse(config.get(CHILDREN), ROUND_ROBIN);
     if (!(children instanceof List<?> list) || !list.stream().allMatch(Map.class::isInstance)) {
       return invalid("%s: %s (expected: a list of policies)".formatted(CHILDREN, children));

@@ -2,11 +2,13 @@ package io.quorate.resilience;
 
 import static java.util.Objects.requireNonNull;
 
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import io.quorate.core.internal.Minimum;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -15,21 +17,31 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Metrics of a policy for Micrometer, which the application has to have as a dependency. They have
- * the names and meanings of those of {@link Policy#report}.
+ * Publishes the metrics of a policy to Micrometer, which the application must have as a dependency.
+ * They have the same names and meanings as those of {@link Policy#report}.
+ *
+ * <p>A failure to record a metric is logged once and never changes the result of a call.
  */
 public final class PolicyMeters {
+  private static final Logger log = LoggerFactory.getLogger(PolicyMeters.class);
+
   private PolicyMeters() {}
 
   /**
-   * Reports metrics of a policy from now on, and to nobody else. Where two policies have one name,
-   * gauges show the one that was reported last.
+   * Reports the metrics of a policy to this registry from now on, instead of any earlier
+   * destination. If two policies have the same name, gauges show the one that was reported last.
+   *
+   * @throws IllegalStateException if Micrometer is older than the oldest supported version
    */
   public static void report(Policy policy, MeterRegistry registry) {
+    Minimum.require(PolicyMeters.class, Minimum.MICROMETER);
     PolicyRuntime runtime = requireNonNull(policy, "policy").runtime();
     runtime.report(new Reports(requireNonNull(registry, "registry"), runtime));
   }
@@ -46,6 +58,8 @@ public final class PolicyMeters {
 
     /** By the type of error: finding a meter in a registry costs more than recording. */
     private final Map<String, Timer> attempts = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean hasFailed = new AtomicBoolean();
 
     Reports(MeterRegistry registry, PolicyRuntime runtime) {
       this.registry = registry;
@@ -68,26 +82,51 @@ public final class PolicyMeters {
 
     @Override
     public void ended(long latencyNanos, @Nullable Throwable failure) {
-      // Prometheus wants the same tags on all.
-      attempts
-          .computeIfAbsent(
-              failure == null ? "none" : CallReports.name(failure),
-              error -> registry.timer(name("attempt.duration"), tags.and("error.type", error)))
-          .record(latencyNanos, TimeUnit.NANOSECONDS);
+      try {
+        // Prometheus requires the same tag keys on all meters of one name.
+        attempts
+            .computeIfAbsent(failure == null ? "none" : CallReports.name(failure), this::timer)
+            .record(latencyNanos, TimeUnit.NANOSECONDS);
+      } catch (RuntimeException | LinkageError e) {
+        failed(e);
+      }
+    }
+
+    /**
+     * Uses the builder, since the registry's overloads for {@link Tags} are missing in Micrometer
+     * 1.15.
+     */
+    private Timer timer(String error) {
+      return Timer.builder(name("attempt.duration"))
+          .tags(tags.and("error.type", error))
+          .register(registry);
     }
 
     @Override
     public void refused(CallRefusedException.Reason reason) {
-      registry
-          .counter(
-              name("refusals"),
-              tags.and("quorate.resilience.reason", reason.name().toLowerCase(Locale.ROOT)))
-          .increment();
+      count(
+          "refusals",
+          tags.and("quorate.resilience.reason", reason.name().toLowerCase(Locale.ROOT)));
     }
 
     @Override
     public void retried() {
-      registry.counter(name("retries"), tags).increment();
+      count("retries", tags);
+    }
+
+    private void count(String metric, Tags all) {
+      try {
+        Counter.builder(name(metric)).tags(all).register(registry).increment();
+      } catch (RuntimeException | LinkageError e) {
+        failed(e);
+      }
+    }
+
+    /** A meter filter or a conflicting meter can throw when the call has already taken effect. */
+    private void failed(Throwable failure) {
+      if (hasFailed.compareAndSet(false, true)) {
+        log.warn("policy.metrics.failed policy={}", runtime.context().policy(), failure);
+      }
     }
 
     @Override

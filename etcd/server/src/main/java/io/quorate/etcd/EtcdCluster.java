@@ -3,6 +3,7 @@ package io.quorate.etcd;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import com.google.protobuf.ByteString;
+import io.quorate.core.internal.Minimum;
 import io.quorate.etcd.api.CompactionRequest;
 import io.quorate.etcd.api.DeleteRangeRequest;
 import io.quorate.etcd.api.LeaseRevokeRequest;
@@ -86,6 +87,7 @@ public final class EtcdCluster implements AutoCloseable {
    * @throws IOException if one cannot listen
    */
   public static EtcdCluster start(int nodes) throws IOException {
+    Minimum.require(EtcdCluster.class, Minimum.GRPC_DISCOVERY, Minimum.PROTOBUF);
     Path directory = Trash.directory();
     return new EtcdCluster(nodes, directory, false, () -> Trash.delete(directory));
   }
@@ -98,6 +100,7 @@ public final class EtcdCluster implements AutoCloseable {
    * @throws IOException if one cannot listen
    */
   public static EtcdCluster start(int nodes, Path directory) throws IOException {
+    Minimum.require(EtcdCluster.class, Minimum.GRPC_DISCOVERY, Minimum.PROTOBUF);
     return new EtcdCluster(nodes, directory, true, () -> {});
   }
 

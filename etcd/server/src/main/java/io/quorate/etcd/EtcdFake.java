@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.SynchronizationContext;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.quorate.core.internal.Minimum;
 import io.quorate.etcd.api.Member;
 import io.quorate.etcd.internal.HeapShare;
 import io.quorate.etcd.internal.ServerOptions;
@@ -72,6 +73,7 @@ public final class EtcdFake implements AutoCloseable {
 
   /** Starts a node without keys. */
   public static EtcdFake start() {
+    Minimum.require(EtcdFake.class, Minimum.GRPC_DISCOVERY, Minimum.PROTOBUF);
     return new EtcdFake();
   }
 

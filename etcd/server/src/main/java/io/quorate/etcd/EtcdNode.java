@@ -1,5 +1,6 @@
 package io.quorate.etcd;
 
+import io.quorate.core.internal.Minimum;
 import io.quorate.etcd.internal.HeapShare;
 import io.quorate.etcd.server.EtcdMember;
 import io.quorate.etcd.server.Trash;
@@ -44,6 +45,7 @@ public final class EtcdNode implements AutoCloseable {
    * @throws IOException if it cannot listen, for example because the port is in use
    */
   public static EtcdNode start(Path directory, int port) throws IOException {
+    Minimum.require(EtcdNode.class, Minimum.GRPC_DISCOVERY, Minimum.PROTOBUF);
     return start(directory, true, port, () -> {});
   }
 
@@ -53,6 +55,7 @@ public final class EtcdNode implements AutoCloseable {
    * @throws IOException if it cannot listen
    */
   public static EtcdNode temporary() throws IOException {
+    Minimum.require(EtcdNode.class, Minimum.GRPC_DISCOVERY, Minimum.PROTOBUF);
     Path directory = Trash.directory();
     return start(directory, false, 0, () -> Trash.delete(directory));
   }

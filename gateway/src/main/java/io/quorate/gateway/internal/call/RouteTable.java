@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.api.AnnotationsProto;
 import com.google.api.HttpRule;
+import com.google.protobuf.DescriptorProtos.MethodOptions;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import com.google.protobuf.ExtensionLite;
 import io.grpc.MethodDescriptor.MethodType;
 import io.quorate.gateway.internal.json.JsonSettings;
 import io.quorate.gateway.internal.path.PathMatcher;
@@ -134,10 +136,12 @@ public final class RouteTable {
   }
 
   private static List<HttpRule> rules(MethodDescriptor method) {
-    if (!method.getOptions().hasExtension(AnnotationsProto.http)) {
+    // Typed so that the compiler picks the overloads that every supported protobuf runtime has.
+    ExtensionLite<MethodOptions, HttpRule> http = AnnotationsProto.http;
+    if (!method.getOptions().hasExtension(http)) {
       return List.of();
     }
-    HttpRule first = method.getOptions().getExtension(AnnotationsProto.http);
+    HttpRule first = method.getOptions().getExtension(http);
     List<HttpRule> rules = new ArrayList<>(List.of(first));
     rules.addAll(first.getAdditionalBindingsList());
     return rules;

@@ -2,6 +2,7 @@ package io.quorate.gateway.internal.config;
 
 import com.google.api.CustomHttpPattern;
 import com.google.api.HttpRule;
+import com.google.protobuf.Message;
 import io.quorate.gateway.internal.call.Canary;
 import io.quorate.gateway.internal.call.HeaderRules;
 import io.quorate.gateway.internal.call.RouteTable;
@@ -185,7 +186,9 @@ public record GatewayFile(Edge edge, List<String> etcd, List<ServiceRoute> servi
       YamlValue path = fields.get(method);
       if (path != null) {
         paths++;
-        rule.setField(HttpRule.getDescriptor().findFieldByName(method), template(path));
+        // Whether HttpRule.Builder overrides this method depends on the protoc of its release.
+        Message.Builder generic = rule;
+        generic.setField(HttpRule.getDescriptor().findFieldByName(method), template(path));
       }
     }
     YamlValue custom = fields.get("custom");

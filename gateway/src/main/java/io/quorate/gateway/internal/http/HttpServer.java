@@ -5,7 +5,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.ChannelGroupFuture;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -49,9 +48,7 @@ public final class HttpServer implements AutoCloseable {
       Exchange.Handler handler)
       throws IOException {
     ServerTls certificates = tls.isPresent() ? new ServerTls(tls.get()) : null;
-    EventLoopGroup loops =
-        new MultiThreadIoEventLoopGroup(
-            Runtime.getRuntime().availableProcessors(), Sockets.handlers());
+    EventLoopGroup loops = Sockets.loops(Runtime.getRuntime().availableProcessors());
     ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     try {
       Channel channel =

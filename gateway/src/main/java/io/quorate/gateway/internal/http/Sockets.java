@@ -4,13 +4,11 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 
@@ -20,8 +18,14 @@ public final class Sockets {
 
   private Sockets() {}
 
-  static IoHandlerFactory handlers() {
-    return HAS_EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+  @SuppressWarnings(
+      "deprecation") // Netty 4.1 has only these groups; in 4.2 they wrap the new ones.
+  static EventLoopGroup loops(int threads) {
+    // No conditional expression, whose type would be a superclass that only Netty 4.2 has.
+    if (HAS_EPOLL) {
+      return new io.netty.channel.epoll.EpollEventLoopGroup(threads);
+    }
+    return new io.netty.channel.nio.NioEventLoopGroup(threads);
   }
 
   static Class<? extends ServerChannel> listening() {

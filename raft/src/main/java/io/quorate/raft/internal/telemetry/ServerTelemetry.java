@@ -4,6 +4,7 @@ import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.metrics.BatchCallback;
 import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.trace.Tracer;
+import io.quorate.core.internal.Minimum;
 import io.quorate.core.telemetry.ScopeVersion;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.wal.Disk;
@@ -44,6 +45,7 @@ public final class ServerTelemetry implements AutoCloseable {
    * @param log the disk of the log
    */
   public ServerTelemetry(RaftTelemetry telemetry, long self, Disk log) {
+    Minimum.require(ServerTelemetry.class, Minimum.OPENTELEMETRY);
     String version = ScopeVersion.of(ServerTelemetry.class);
     Meter meter =
         telemetry.openTelemetry().meterBuilder(SCOPE).setInstrumentationVersion(version).build();

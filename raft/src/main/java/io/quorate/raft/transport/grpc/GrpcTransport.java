@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.grpc.ProxyDetector;
 import io.grpc.Server;
+import io.quorate.core.internal.Minimum;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
 import io.quorate.raft.transport.Receiver;
@@ -86,6 +87,7 @@ public final class GrpcTransport implements Transport {
 
   /** For tests: a transport with other versions of the wire format. */
   GrpcTransport(GrpcTransportConfig config, int versionMin, int versionMax) {
+    Minimum.require(GrpcTransport.class, Minimum.GRPC);
     GrpcTls tls = config.tls();
     this.config = config;
     this.configured = config.peers();

@@ -14,7 +14,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.raft.transport.TransportException;
 import java.io.IOException;
@@ -130,8 +129,7 @@ final class Net {
       present = loops;
       if (present == null) {
         String name = "quorate-raft-" + Long.toUnsignedString(config.node()) + "-net";
-        present =
-            new MultiThreadIoEventLoopGroup(config.ioThreads(), threads(name), sockets.loops());
+        present = sockets.loops().apply(config.ioThreads(), threads(name));
         if (closed) {
           var unused = present.shutdownGracefully(0, 0, NANOSECONDS);
         }

@@ -83,7 +83,7 @@ public final class OperatorCalls {
         channel.newCall(
             method,
             CallOptions.DEFAULT
-                .withDeadlineAfter(timeout)
+                .withDeadlineAfter(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
                 .withStreamTracerFactory(new Calls.Tracing(sent)));
     call.start(
         new ClientCall.Listener<>() {
