@@ -1,9 +1,11 @@
 package io.quorate.registry.spring;
 
+import io.quorate.core.internal.Minimum;
 import io.quorate.core.time.Ticker;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Registry;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -12,9 +14,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
-import org.springframework.boot.web.server.autoconfigure.ServerProperties;
-import org.springframework.boot.web.server.context.WebServerApplicationContext;
+import org.springframework.boot.web.server.Ssl;
 import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
@@ -27,15 +29,23 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.PropertySource;
 
 /**
- * Makes a {@link Registry} of the properties {@code quorate.registry}. A bean of type {@link
- * Registry} or {@link EtcdAddress} takes their place. The web server of the application is
- * registered, and with Spring Cloud other services are called by their names.
+ * Creates a {@link Registry} from the properties {@code quorate.registry}, unless the application
+ * defines a {@link Registry} or an {@link EtcdAddress} bean. It registers the application's web
+ * server and, with Spring Cloud, resolves other services by name.
+ *
+ * <p>Supports Spring Boot 3.5 and 4. On an older release the application fails to start.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(RegistryProperties.class)
 public final class RegistryAutoConfiguration {
   /** For Spring. */
   public RegistryAutoConfiguration() {}
+
+  /** Runs before any other bean is created, even with lazy initialization. */
+  @Bean
+  static BeanFactoryPostProcessor quorateSpringBootCheck() {
+    return beans -> Minimum.require(RegistryAutoConfiguration.class, Minimum.SPRING_BOOT);
+  }
 
   @Bean
   @ConditionalOnMissingBean
@@ -49,7 +59,7 @@ public final class RegistryAutoConfiguration {
   }
 
   @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass(WebServerApplicationContext.class)
+  @ConditionalOnClass(Ssl.class)
   @ConditionalOnWebApplication
   @ConditionalOnBooleanProperty(name = "quorate.registry.register", matchIfMissing = true)
   static final class OfServer {
@@ -58,14 +68,12 @@ public final class RegistryAutoConfiguration {
         Registry registry,
         RegistryProperties properties,
         ApplicationContext context,
-        ApplicationAvailability availability,
-        ObjectProvider<ServerProperties> server) {
+        ApplicationAvailability availability) {
       return new ServerRegistration(
           registry,
           properties,
           context,
           availability,
-          server.getIfAvailable(ServerProperties::new),
           new ClientDrain(Ticker.system(), properties.drain()));
     }
   }
@@ -77,7 +85,23 @@ public final class RegistryAutoConfiguration {
     @Bean
     HealthIndicator registryHealthIndicator(
         ServiceViews views, ObjectProvider<ServerRegistration> registration) {
-      return new RegistryHealthIndicator(views, registration.getIfAvailable());
+      RegistryHealth health = new RegistryHealth(views, registration.getIfAvailable());
+      return () -> Health.up().withDetails(health.details()).build();
+    }
+  }
+
+  /** Spring Boot 3 has the same types in other packages. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(org.springframework.boot.actuate.health.HealthIndicator.class)
+  @org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator(
+      "registry")
+  static final class OfBoot3Health {
+    @Bean
+    org.springframework.boot.actuate.health.HealthIndicator registryHealthIndicator(
+        ServiceViews views, ObjectProvider<ServerRegistration> registration) {
+      RegistryHealth health = new RegistryHealth(views, registration.getIfAvailable());
+      return () ->
+          org.springframework.boot.actuate.health.Health.up().withDetails(health.details()).build();
     }
   }
 

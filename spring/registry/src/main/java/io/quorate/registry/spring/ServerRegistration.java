@@ -8,9 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.web.server.Ssl;
-import org.springframework.boot.web.server.autoconfigure.ServerProperties;
-import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
@@ -20,13 +19,13 @@ import org.springframework.core.annotation.Order;
 import org.springframework.web.context.support.RequestHandledEvent;
 
 /**
- * Registers the web server of the application, and lets its clients leave before it ends.
+ * Registers the application's web server, and drains its clients before it shuts down.
  *
  * <pre>
  * web server listens      STARTING
  * application is ready    SERVING
  * application is closed   DRAINING; waits for the clients while all of it still works
- * web server has ended    the registration is closed
+ * web server has stopped  the registration is closed
  * </pre>
  *
  * <p>Its phase is the last to start and the first to stop, also if the context is stopped and not
@@ -37,12 +36,11 @@ final class ServerRegistration implements SmartLifecycle, AutoCloseable {
   private final RegistryProperties properties;
   private final ApplicationContext context;
   private final ApplicationAvailability availability;
-  private final ServerProperties server;
   private final ClientDrain drain;
   private volatile @Nullable Registration registration;
   private volatile @Nullable RegistrationEvent lastEvent;
 
-  /** Whether clients were told to call this server. */
+  /** Whether the instance has ever been published as serving. */
   private volatile boolean wasServing;
 
   private volatile boolean isRunning;
@@ -52,23 +50,15 @@ final class ServerRegistration implements SmartLifecycle, AutoCloseable {
       RegistryProperties properties,
       ApplicationContext context,
       ApplicationAvailability availability,
-      ServerProperties server,
       ClientDrain drain) {
     this.registry = registry;
     this.properties = properties;
     this.context = context;
     this.availability = availability;
-    this.server = server;
     this.drain = drain;
   }
 
-  @EventListener
-  void listening(WebServerInitializedEvent event) {
-    int port = event.getWebServer().getPort();
-    // Actuator may have a server of its own, whose context tells this one of its events.
-    if (!event.getApplicationContext().equals(context) || port <= 0) {
-      return;
-    }
+  private void register(int port) {
     close(); // A context that was stopped may have been started again, on another port.
     lastEvent = null;
     boolean isReady = availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC;
@@ -76,7 +66,7 @@ final class ServerRegistration implements SmartLifecycle, AutoCloseable {
     Registration next =
         registry.register(
             instance(port).status(isReady ? Instance.Status.SERVING : Instance.Status.STARTING));
-    next.onEvent(told -> lastEvent = told);
+    next.onEvent(event -> lastEvent = event);
     registration = next;
   }
 
@@ -92,9 +82,10 @@ final class ServerRegistration implements SmartLifecycle, AutoCloseable {
     String host = properties.host();
     Instance instance = host == null ? registry.instance(service) : Instance.of(service, host);
     String zone = registry.config().zone();
+    Ssl ssl = Binder.get(context.getEnvironment()).bind("server.ssl", Ssl.class).orElse(null);
     instance =
         instance
-            .port(Ssl.isEnabled(server.getSsl()) ? "https" : "http", port)
+            .port(Ssl.isEnabled(ssl) ? "https" : "http", port)
             .zone(zone == null ? "" : zone)
             .weight(properties.weight());
     for (var each : properties.metadata().entrySet()) {
@@ -120,7 +111,7 @@ final class ServerRegistration implements SmartLifecycle, AutoCloseable {
     }
   }
 
-  /** Spring MVC tells of each request that was answered. */
+  /** Spring MVC publishes an event for each completed request. */
   @EventListener
   void answered(RequestHandledEvent event) {
     drain.called();
@@ -135,8 +126,16 @@ final class ServerRegistration implements SmartLifecycle, AutoCloseable {
     }
   }
 
+  /**
+   * Runs after the web server has started. Spring Boot 3 and 4 announce the port with different
+   * event classes, but both publish it as a property; a mock or an external container has none.
+   */
   @Override
   public void start() {
+    int port = context.getEnvironment().getProperty("local.server.port", Integer.class, 0);
+    if (port > 0) {
+      register(port);
+    }
     isRunning = true;
   }
 
@@ -169,7 +168,7 @@ final class ServerRegistration implements SmartLifecycle, AutoCloseable {
     };
   }
 
-  /** After the web server has ended. */
+  /** Runs after the web server has stopped. */
   @Override
   public void close() {
     Registration present = registration;
