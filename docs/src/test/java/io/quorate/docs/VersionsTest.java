@@ -1,0 +1,29 @@
+package io.quorate.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.internal.Minimum;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The minimums that the code enforces are those that are documented, built for and tested. */
+final class VersionsTest {
+  private static String read(String file) {
+    return Specimen.read(House.ROOT.resolve(file));
+  }
+
+  @ParameterizedTest
+  @EnumSource(Minimum.class)
+  void a_minimum_is_on_both_pages_and_in_the_matrix(Minimum minimum) {
+    String row = "| %s | %s |".formatted(minimum.library(), minimum.version());
+    assertThat(read("docs/reference/versions.md")).contains(row);
+    assertThat(read("docs/reference/versions.zh-CN.md")).contains(row);
+    assertThat(read("testing/versions/rows.sh")).contains(minimum.version());
+  }
+
+  @Test
+  void code_is_generated_for_the_oldest_protobuf() {
+    assertThat(read("pom.xml")).contains("<protoc.version>" + Minimum.PROTOBUF.version() + "<");
+  }
+}

@@ -1,0 +1,78 @@
+import java.nio.file.Path;
+
+/**
+ * A small application that uses Quorate on whatever class path it is started with.
+ *
+ * <p>The arguments are a work directory and the features to use. A feature must work; one written
+ * as {@code feature!Library} must be rejected with a message that names the library. A gRPC channel
+ * that has nothing to do with Quorate must work before and after each feature.
+ */
+final class Application {
+  private Application() {}
+
+  public static void main(String[] arguments) {
+    int status = 1;
+    try (Echo echo = new Echo();
+        Etcd etcd = new Etcd(Path.of(arguments[0]))) {
+      echo.callDirectly();
+      for (int i = 1; i < arguments.length; i++) {
+        String[] words = arguments[i].split("!");
+        Path directory = Path.of(arguments[0], words[0]);
+        if (words.length == 1) {
+          use(words[0], echo, etcd, directory);
+          System.out.println(words[0] + ": works");
+        } else {
+          String library = words[1].replace('_', ' ');
+          String message = rejection(() -> use(words[0], echo, etcd, directory));
+          expect(message.matches(library + ": \\d.* \\(expected: \\d.*"), message);
+          System.out.println(words[0] + ": " + message);
+        }
+        echo.callDirectly();
+      }
+      status = 0;
+    } catch (Exception | Error failure) {
+      failure.printStackTrace();
+    }
+    System.exit(status);
+  }
+
+  private static void use(String feature, Echo echo, Etcd etcd, Path directory) throws Exception {
+    switch (feature) {
+      case "policy" -> UsePolicy.run(echo);
+      case "discovery" -> UseDiscovery.run(echo, etcd);
+      case "jetcd" -> UseJetcd.run(etcd);
+      case "spring" -> UseSpring.run(etcd);
+      case "gateway" -> UseGateway.run(directory);
+      case "raft" -> UseRaft.run(directory);
+      case "etcd" -> UseEmbeddedEtcd.run();
+      default -> throw new IllegalArgumentException("feature: " + feature);
+    }
+  }
+
+  private interface Action {
+    void run() throws Exception;
+  }
+
+  /** Returns the message of the root cause, since Spring wraps the exceptions of beans. */
+  private static String rejection(Action action) throws Exception {
+    try {
+      action.run();
+    } catch (RuntimeException thrown) {
+      Throwable cause = thrown;
+      while (cause.getCause() != null) {
+        cause = cause.getCause();
+      }
+      if (cause instanceof IllegalStateException) {
+        return cause.getMessage();
+      }
+      throw thrown;
+    }
+    throw new AssertionError("not rejected");
+  }
+
+  static void expect(boolean holds, Object found) {
+    if (!holds) {
+      throw new AssertionError("unexpected: " + found);
+    }
+  }
+}
