@@ -4,7 +4,8 @@
 #   row NAME 'BOM...' 'DEPENDENCY...' 'FEATURE...'
 #
 # BOMs and dependencies are Maven coordinates in the order of their declaration; quorate-* stands for this checkout.
-# Application.java describes the features. The feature linkage runs Linkage.java.
+# Application.java describes the features. A first feature linkage runs Linkage.java; linkage=PATTERN exempts the
+# classes that have a higher minimum.
 
 boot() { # spring-boot spring-cloud
   echo "org.springframework.boot:spring-boot-dependencies:$1 org.springframework.cloud:spring-cloud-dependencies:$2"
@@ -44,10 +45,12 @@ row netty-4.1 "$netty:4.1.141.Final" "$everything" 'linkage gateway'
 
 # The minimums of docs/reference/versions.md.
 row oldest "$grpc:1.70.0 $protobuf:4.32.1 $micrometer:1.13.0 $resilience4j:2.1.0 $opentelemetry:1.32.0
-  $netty:4.1.121.Final io.prometheus:prometheus-metrics-bom:1.3.6" "$everything" "$all_features"
-row grpc-1.60 "$grpc:1.60.0" "$plain quorate-raft" 'policy raft discovery!gRPC'
+  $netty:4.1.121.Final io.prometheus:prometheus-metrics-bom:1.3.10" "$everything" "$all_features"
+row grpc-1.64 "$grpc:1.64.0" 'quorate-resilience quorate-raft io.grpc:grpc-stub io.micrometer:micrometer-core:1.13.0' \
+  'linkage=/EndpointBreaker policy raft'
 
 # Below the minimums.
+row grpc-1.60 "$grpc:1.60.0" "$plain quorate-raft" 'policy!gRPC raft!gRPC discovery!gRPC'
 row grpc-1.68 "$grpc:1.68.1" "$everything" 'policy raft discovery!gRPC gateway!gRPC etcd!gRPC'
 row protobuf-3 "$protobuf:3.25.8" "$everything" 'policy discovery!protobuf gateway!protobuf etcd!protobuf'
 row old-libraries "$grpc:1.70.0 $netty:4.1.100.Final $opentelemetry:1.31.0" "$everything" \

@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public enum Minimum {
   /** gRPC for calls, interceptors and transports. */
-  GRPC("gRPC", "1.60.0", "grpc-api", "io.grpc.Channel", "io.grpc.ForwardingChannelBuilder2"),
+  GRPC("gRPC", "1.64.0", "grpc-api", "io.grpc.Channel", "io.grpc.CallOptions#withOnReadyThreshold"),
 
   /** gRPC for name resolvers, load balancers and generated stubs. */
   GRPC_DISCOVERY("gRPC", "1.70.0", "grpc-api", "io.grpc.Channel", "io.grpc.NameResolver$Args$Key"),
