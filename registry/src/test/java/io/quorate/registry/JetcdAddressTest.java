@@ -33,6 +33,7 @@ import io.quorate.etcd.api.KeyValue;
 import io.quorate.etcd.api.PutRequest;
 import io.quorate.etcd.api.RangeRequest;
 import io.quorate.etcd.api.RangeResponse;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -153,7 +154,7 @@ class JetcdAddressTest {
   void calls_have_the_builders_headers_and_the_channel_closes_with_the_registry() throws Exception {
     Recorder recorder = new Recorder();
     Server server =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(AuthGrpc.bindService(new EmptyEtcd()))
             .addService(KVGrpc.bindService(new EmptyEtcd()))
             .intercept(recorder)
