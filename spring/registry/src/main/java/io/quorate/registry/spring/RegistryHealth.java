@@ -5,38 +5,40 @@ import io.quorate.registry.ServiceSnapshot;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.health.contributor.Health;
-import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
- * Shows operators the registration and the views. It is always up: calls between services do not
- * need etcd, and restarting an application does not bring it back.
+ * The details of the health component {@code registry}, for the Actuator of any Spring Boot
+ * release. The component is always up: calls between services do not need etcd, and restarting an
+ * application does not bring etcd back.
  */
-final class RegistryHealthIndicator implements HealthIndicator {
+final class RegistryHealth {
   private final ServiceViews views;
   private final @Nullable ServerRegistration registration;
 
-  RegistryHealthIndicator(ServiceViews views, @Nullable ServerRegistration registration) {
+  RegistryHealth(ServiceViews views, @Nullable ServerRegistration registration) {
     this.views = views;
     this.registration = registration;
   }
 
-  @Override
-  public Health health() {
+  /** Returns the state of the registration and of each view. */
+  Map<String, Object> details() {
     Map<String, String> services = new TreeMap<>();
     for (ServiceSnapshot each : views.all()) {
       services.put(
           each.service(),
           "%d of %d serving, %s"
-              .formatted(each.serving().size(), each.instances().size(), words(each.freshness())));
+              .formatted(
+                  each.serving().size(), each.instances().size(), describe(each.freshness())));
     }
-    return Health.up()
-        .withDetail("registration", registration == null ? "off" : registration.state())
-        .withDetail("services", services)
-        .build();
+    return new TreeMap<>(
+        Map.of(
+            "registration",
+            registration == null ? "off" : registration.state(),
+            "services",
+            services));
   }
 
-  private static String words(Freshness freshness) {
+  private static String describe(Freshness freshness) {
     return switch (freshness) {
       case Freshness.Live live -> "live";
       case Freshness.Stale stale -> "stale since " + stale.since();
