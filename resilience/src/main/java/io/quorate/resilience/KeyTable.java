@@ -1,76 +1,122 @@
 package io.quorate.resilience;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.time.Ticker;
-import java.time.Duration;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Iterator;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * What is known of each key, for a bounded number of keys. One that rests is forgotten when there
- * is no room for another; keys for which there is none share one place. Any thread.
+ * The per-key state of a rate limiter, in bounded memory. Every key has a value of its own.
+ *
+ * <p>The table grows to an eighth above its maximum. It then drops all expired values and, if more
+ * than the maximum remain, evicts those with the lowest rank. The slack spreads the cost of a sweep
+ * over many insertions. Thread-safe.
  */
 final class KeyTable<V> {
-  private static final long LOOK_NANOS = Duration.ofMillis(100).toNanos();
+  /** Longer keys are stored as their SHA-256 digest, which bounds the size of an entry. */
+  private static final int KEY_LENGTH_MAX = 128;
 
-  /**
-   * Whether a value can be forgotten, which it then is. Threads that have just got it may still use
-   * it.
-   */
-  @FunctionalInterface
-  interface Resting<V> {
-    boolean at(V value, long nowNanos);
+  /** Creates values, and decides which of them are dropped. */
+  interface Lifecycle<V> {
+    /** Returns the value of a new key. */
+    V create(long nowNanos);
+
+    /**
+     * Returns whether the value is equivalent to a new one, in which case it is dropped. Threads
+     * that have just looked it up may still hold it.
+     */
+    boolean tryExpire(V value, long nowNanos);
+
+    /** Returns how important it is to keep the value; the lowest ranks are evicted first. */
+    long rank(V value, long nowNanos);
+
+    /** Reports that unexpired values were evicted. Never called concurrently. */
+    default void evicted(int count, long nowNanos) {}
   }
 
   private final int max;
-  private final LongFunction<V> create;
-  private final Resting<V> resting;
+  private final int capacity;
+  private final Lifecycle<V> lifecycle;
   private final Ticker ticker;
-  private final ConcurrentMap<String, V> values = new ConcurrentHashMap<>();
-  private final V others;
-
-  /** When keys may be looked for that can be forgotten. */
-  private final AtomicLong nextLook;
+  private final ConcurrentMap<Object, V> values = new ConcurrentHashMap<>();
+  private final ReentrantLock sweeping = new ReentrantLock();
 
   /**
-   * An empty table.
+   * Creates an empty table.
    *
-   * @param create makes the value of a new key, at a time
+   * @param max the number of unexpired values that are kept without eviction
    */
-  KeyTable(int max, LongFunction<V> create, Resting<V> resting, Ticker ticker) {
+  KeyTable(int max, Lifecycle<V> lifecycle, Ticker ticker) {
     this.max = max;
-    this.create = create;
-    this.resting = resting;
+    this.capacity = max + Math.max(1, max / 8);
+    this.lifecycle = lifecycle;
     this.ticker = ticker;
-    long now = ticker.nanos();
-    others = create.apply(now);
-    nextLook = new AtomicLong(now);
   }
 
+  /** Returns the value of a key, and creates it if there is none. */
   V get(String key) {
-    V known = values.get(requireNonNull(key, "key"));
+    Object id = requireNonNull(key, "key").length() <= KEY_LENGTH_MAX ? key : digest(key);
+    V known = values.get(id);
     if (known != null) {
       return known;
     }
-    long now = ticker.nanos();
-    if (values.size() >= max) {
-      forgetResting(now);
-      if (values.size() >= max) {
-        return others;
-      }
+    if (values.size() >= capacity) {
+      sweep();
     }
-    return values.computeIfAbsent(key, absent -> create.apply(now));
+    long now = ticker.nanos();
+    return values.computeIfAbsent(id, absent -> lifecycle.create(now));
   }
 
-  /** All are looked at, so not for each call. */
-  private void forgetResting(long now) {
-    long after = nextLook.get();
-    if (now - after >= 0 && nextLook.compareAndSet(after, now + LOOK_NANOS)) {
-      values.values().removeIf(value -> resting.at(value, now));
+  private static ByteBuffer digest(String key) {
+    try {
+      return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(key.getBytes(UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("SHA-256: missing (expected: in every JDK)", e);
     }
+  }
+
+  private void sweep() {
+    sweeping.lock();
+    try {
+      if (values.size() < capacity) {
+        return;
+      }
+      long now = ticker.nanos();
+      values.values().removeIf(value -> lifecycle.tryExpire(value, now));
+      if (values.size() > max) {
+        evict(now);
+      }
+    } finally {
+      sweeping.unlock();
+    }
+  }
+
+  private void evict(long now) {
+    long[] ranks =
+        values.values().stream().mapToLong(value -> lifecycle.rank(value, now)).sorted().toArray();
+    int excess = ranks.length - max;
+    long highest = ranks[excess - 1];
+    // Of the values with exactly that rank, only as many as necessary are evicted.
+    int ties = 0;
+    while (ties < excess && ranks[excess - 1 - ties] == highest) {
+      ties++;
+    }
+    int evicted = 0;
+    for (Iterator<V> each = values.values().iterator(); each.hasNext() && evicted < excess; ) {
+      long rank = lifecycle.rank(each.next(), now);
+      if (rank < highest || (rank == highest && ties-- > 0)) {
+        each.remove();
+        evicted++;
+      }
+    }
+    lifecycle.evicted(evicted, now);
   }
 
   int size() {

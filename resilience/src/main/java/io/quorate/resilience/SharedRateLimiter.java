@@ -4,115 +4,111 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.time.Ticker;
 import java.time.Duration;
-import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link RateLimiter} that all processes share, by Redis.
+ * A distributed rate limiter: all processes share one token bucket per key, stored in Redis.
  *
- * <p>A process takes permits from Redis in shares, and hands them out by itself: a busy key costs a
- * round trip for every {@link #LEASE}, not for every call. A share is valid for that time, so in
- * any time {@code T} a key gets at most {@code rate * (T + LEASE) + burst} permits. What is not
- * used within it is lost, and the next share is smaller.
+ * <p>A process fetches permits in batches and hands them out locally, so a busy key costs about one
+ * round trip per {@link #LEASE} instead of one per request. A batch is valid for that long, which
+ * means that in any interval {@code T} a key gets at most {@code rate * (T + LEASE) + burst}
+ * permits. Unused permits expire, and the next batch is smaller.
  *
- * <p>While Redis does not answer, a limit of each process holds instead. After a failure Redis is
- * left alone for {@link #PAUSE}. Any thread; a call may wait for Redis.
+ * <p><b>Outages.</b> From the first failure on, a local {@link RateLimiter} decides instead, and
+ * one request per {@link #PAUSE} probes Redis. A failure alone does not change any bucket. If Redis
+ * comes back without its data, keys do not get a new burst: a bucket restarts with enough permits
+ * for one request, or with fewer if this process has seen the key use them up.
+ *
+ * <p>Thread-safe. A call may block until the Redis client responds or times out.
  */
 public final class SharedRateLimiter {
-  /** How long a share is valid. */
+  /** How long a batch of permits is valid. */
   public static final Duration LEASE = Duration.ofMillis(50);
 
-  /** After which time a Redis that has failed is asked again. */
+  /** The delay between a failure of Redis and the next probe. */
   public static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private static final Logger LOG = LoggerFactory.getLogger(SharedRateLimiter.class);
+  private static final long LEASE_NANOS = LEASE.toNanos();
 
-  /**
-   * The generic cell rate algorithm for several permits at once, in microseconds of Redis' clock.
-   * Returns how many there are. The last argument is for keys that are not there: a Redis that has
-   * lost its data must not give each of them a new burst.
-   */
-  private static final String SCRIPT =
-      """
-      local time = redis.call('TIME')
-      local now = time[1] * 1000000 + time[2]
-      local interval = tonumber(ARGV[1])
-      local latest = now + ARGV[2] * interval
-      local due = tonumber(redis.call('GET', KEYS[1]) or now + ARGV[4])
-      -- It can only be later if the clock was set back.
-      due = math.max(now, math.min(due, latest))
-      local permits = math.min(tonumber(ARGV[3]), math.floor((latest - due) / interval + 0.001))
-      if permits > 0 then
-        due = due + permits * interval
-        redis.call('SET', KEYS[1], string.format('%.0f', due), 'PX', math.ceil((due - now) / 1000) + 1)
-      end
-      return permits
-      """;
-
-  /** The permits of a key that this process has; guarded by its lock. */
-  private static final class Share {
+  /** The permits that this process holds for a key. Written under its lock. */
+  private static final class Batch {
     final ReentrantLock lock = new ReentrantLock();
     int permits;
-    int asked = 1;
-    long untilNanos;
+    int size = 1;
+    volatile long expiryNanos;
 
-    /** When Redis may be asked again. */
-    long askNanos;
+    /** When the bucket in Redis is full again, as far as this process has seen. */
+    volatile long fullNanos;
 
-    Share(long nowNanos) {
-      untilNanos = nowNanos;
-      askNanos = nowNanos;
-    }
+    /** Until this time, requests that cost at least {@link #backoffCost} do not go to Redis. */
+    long backoffNanos;
 
-    boolean isResting(long nowNanos) {
-      return !lock.isLocked() && nowNanos - untilNanos > PAUSE.toNanos();
+    int backoffCost;
+
+    Batch(long nowNanos) {
+      expiryNanos = nowNanos;
+      fullNanos = nowNanos;
+      backoffNanos = nowNanos;
     }
   }
 
-  private final String name;
-  private final double intervalMicros;
+  /** Evicting a batch is harmless, because the bucket itself is in Redis. */
+  private static final class BatchLifecycle implements KeyTable.Lifecycle<Batch> {
+    @Override
+    public Batch create(long nowNanos) {
+      return new Batch(nowNanos);
+    }
+
+    @Override
+    public boolean tryExpire(Batch batch, long nowNanos) {
+      return rank(batch, nowNanos) < 0;
+    }
+
+    @Override
+    public long rank(Batch batch, long nowNanos) {
+      return batch.lock.isLocked()
+          ? Long.MAX_VALUE
+          : Math.max(batch.fullNanos - nowNanos, batch.expiryNanos - nowNanos);
+    }
+  }
+
+  private final double intervalNanos;
   private final int burst;
-  private final int shareMax;
-  private final RedisScript redis;
-  private final RateLimiter meanwhile;
+  private final int batchMax;
+  private final RedisBuckets redis;
+  private final RateLimiter fallback;
   private final Ticker ticker;
-  private final KeyTable<Share> shares;
-  private volatile boolean isAway;
-  private volatile long askAgainNanos;
+  private final KeyTable<Batch> batches;
 
-  /** When keys that are not there had their whole burst again. */
-  private volatile long fullNanos;
-
-  private SharedRateLimiter(
+  SharedRateLimiter(
       String name,
       int permits,
       Duration period,
       int burst,
       RedisScript redis,
-      RateLimiter meanwhile,
+      RateLimiter fallback,
       Ticker ticker) {
-    this.name = name;
+    intervalNanos = (double) period.toNanos() / permits;
     this.burst = burst;
-    this.redis = redis;
-    this.meanwhile = meanwhile;
+    this.redis = new RedisBuckets(name, intervalNanos, burst, redis, ticker);
+    this.fallback = fallback;
     this.ticker = ticker;
-    intervalMicros = period.toNanos() / 1e3 / permits;
-    shareMax = Math.clamp((long) (LEASE.toNanos() / 1e3 / intervalMicros), 1, burst);
-    askAgainNanos = ticker.nanos();
-    fullNanos = askAgainNanos;
-    shares = new KeyTable<>(RateLimiter.KEYS_MAX, Share::new, Share::isResting, ticker);
+    batchMax = Math.clamp((long) (LEASE_NANOS / intervalNanos), 1, burst);
+    batches = new KeyTable<>(RateLimiter.KEYS_MAX, new BatchLifecycle(), ticker);
   }
 
   /**
-   * A limiter.
+   * Creates a limiter. Redis is not contacted before the first request.
    *
-   * @param name what its keys in Redis begin with; the same in all processes
-   * @param permits how many a key gets within {@code period}, in all processes together
-   * @param burst how many of them may be used at once; at least 1
-   * @param meanwhile limits this process while Redis is away; for example to its part of the rate
+   * @param name the prefix of its keys in Redis; the same in all processes
+   * @param permits the number of permits that a key gets per {@code period}, in all processes
+   *     together; at least 1
+   * @param burst the size of a bucket: how many permits a key may use without a delay; at least 1
+   * @param meanwhile the fallback that limits this process while Redis is unavailable, typically to
+   *     its fraction of the rate
    */
   public static SharedRateLimiter of(
       String name,
@@ -132,76 +128,109 @@ public final class SharedRateLimiter {
         Ticker.system());
   }
 
-  /** Takes a permit, if there is one now. */
+  /** Takes one permit if it is available now. */
   public boolean tryAcquire(String key) {
-    if (isAway && ticker.nanos() - askAgainNanos < 0) {
-      return meanwhile.tryAcquire(key);
+    return decide(key, 1).isAllowed();
+  }
+
+  /**
+   * Takes {@code cost} permits if all of them are available now, and none otherwise.
+   *
+   * @throws IllegalArgumentException if the cost is less than 1 or greater than the burst
+   */
+  public boolean tryAcquire(String key, int cost) {
+    return decide(key, cost).isAllowed();
+  }
+
+  /**
+   * Takes permits like {@link #tryAcquire(String, int)}, and reports when to retry if they are not
+   * available. During an outage, a cost above the fallback's burst needs a full local bucket and
+   * overdraws it.
+   *
+   * @throws IllegalArgumentException if the cost is less than 1 or greater than the burst
+   */
+  public RateLimitDecision decide(String key, int cost) {
+    RateLimiter.requireCost(cost, burst);
+    RateLimitDecision shared = redis.isBypassed() ? null : decideShared(key, cost);
+    return shared == null ? fallback.decideOnCredit(key, cost) : shared;
+  }
+
+  /** Returns null if Redis is unavailable. */
+  private @Nullable RateLimitDecision decideShared(String key, int cost) {
+    Batch batch = batches.get(key);
+    if (!redis.isUnavailable()) {
+      batch.lock.lock();
+    } else if (!batch.lock.tryLock()) {
+      return null; // The holder may be the probe, for which no other request waits.
     }
-    Share share = shares.get(key);
-    share.lock.lock();
     try {
-      return take(share, key, ticker.nanos());
-    } catch (Exception e) {
-      failed(e);
-    } finally {
-      share.lock.unlock();
-    }
-    return meanwhile.tryAcquire(key);
-  }
-
-  private boolean take(Share share, String key, long now) throws Exception {
-    boolean isValid = now - share.untilNanos < 0;
-    if (share.permits == 0 || !isValid) {
-      if (now - share.askNanos < 0) {
-        return false;
+      long now = ticker.nanos();
+      if (batch.permits >= cost && now - batch.expiryNanos < 0) {
+        batch.permits -= cost;
+        return RateLimitDecision.ALLOWED;
       }
-      // What is used up early was too little, what is left over too much.
-      share.asked =
-          share.permits == 0 && isValid
-              ? Math.min(shareMax, share.asked * 2)
-              : Math.max(1, share.asked - share.permits / 2);
-      renew(share, key, now);
-    }
-    if (share.permits == 0) {
-      return false;
-    }
-    share.permits--;
-    return true;
-  }
-
-  private void renew(Share share, String key, long now) throws Exception {
-    share.permits = 0;
-    if (isAway) {
-      fullNanos = now + (long) (burst * intervalMicros * 1_000);
-    }
-    Object granted =
-        redis.run(
-            SCRIPT,
-            List.of(name + ":" + key),
-            List.of(
-                Double.toString(intervalMicros),
-                Integer.toString(burst),
-                Integer.toString(share.asked),
-                Long.toString(Math.max(0, fullNanos - now) / 1_000)));
-    share.permits = ((Number) granted).intValue();
-    share.untilNanos = now + LEASE.toNanos();
-    if (share.permits < share.asked) {
-      // About as many as wanted will be there after this time. It is random: of processes that ask
-      // in the same order again and again, the one after the longest gap would get nearly all.
-      long wait = Math.min((long) (share.asked * intervalMicros * 1_000), LEASE.toNanos());
-      share.askNanos = now + wait / 2 + ThreadLocalRandom.current().nextLong(wait + 1);
-    }
-    if (isAway) {
-      isAway = false;
-      LOG.info("rate-limit.redis.back name={}", name);
+      if (now - batch.backoffNanos < 0 && cost >= batch.backoffCost) {
+        return reject(batch, cost, now);
+      }
+      return fetch(batch, key, cost, now);
+    } finally {
+      batch.lock.unlock();
     }
   }
 
-  private void failed(Exception why) {
-    askAgainNanos = ticker.nanos() + PAUSE.toNanos();
-    if (!isAway) {
-      isAway = true;
-      LOG.warn("rate-limit.redis.away name={}", name, why);
+  private @Nullable RateLimitDecision fetch(Batch batch, String key, int cost, long now) {
+    // A batch that ran out early was too small; one that expired with permits left was too large.
+    if (now - batch.expiryNanos < 0) {
+      batch.size = (int) Math.min(batchMax, 2L * Math.max(batch.size, cost));
+    } else {
+      batch.size = Math.max(1, batch.size - batch.permits / 2);
+      batch.permits = 0;
     }
+    int needed = cost - batch.permits;
+    int wanted = Math.max(needed, batch.size);
+    long refillNanos = Math.max(0, batch.fullNanos - now);
+    OptionalLong response = redis.take(key, needed, wanted, refillNanos);
+    if (response.isEmpty()) {
+      return null;
+    }
+    long result = response.getAsLong();
+    if (result > 0 || batch.permits == 0) {
+      batch.expiryNanos = now + LEASE_NANOS;
+    }
+    if (result <= 0) {
+      long received = ticker.nanos();
+      batch.fullNanos = received - result * 1_000;
+      backOff(batch, cost, now);
+      return reject(batch, cost, received);
+    }
+    batch.permits = (int) result - needed;
+    batch.fullNanos = now + Math.min(nanos(burst), refillNanos + nanos(result));
+    if (result < wanted) {
+      batch.fullNanos = now + nanos(burst);
+      backOff(batch, 1, now);
+    }
+    return RateLimitDecision.ALLOWED;
+  }
+
+  /**
+   * Keeps requests away from Redis until about one batch has accumulated there. The delay has
+   * jitter: if processes always asked in the same order, the one after the longest gap would get
+   * nearly all permits.
+   */
+  private void backOff(Batch batch, int cost, long now) {
+    long delay = Math.min(nanos(batch.size), LEASE_NANOS);
+    batch.backoffNanos = now + delay / 2 + ThreadLocalRandom.current().nextLong(delay + 1);
+    batch.backoffCost = cost;
+  }
+
+  /** Permits left in the batch are not counted: they may have expired by the time of the retry. */
+  private RateLimitDecision reject(Batch batch, int cost, long now) {
+    long untilRefilled = batch.fullNanos - now - nanos(burst - cost);
+    return RateLimitDecision.rejected(
+        Math.max(1, Math.max(untilRefilled, batch.backoffNanos - now)));
+  }
+
+  private long nanos(long permits) {
+    return (long) (permits * intervalNanos);
   }
 }

@@ -93,14 +93,15 @@ class LockFreePartsTest {
     check(Retries.class);
   }
 
-  /** Permits of a user who may be forgotten for another one: there is room for one only. */
+  /** The permits of a user whose full bucket may expire while another key is added. */
   public static class Permits {
     private final AtomicLong time = new AtomicLong();
     private final RateLimiter limiter =
         RateLimiter.of(1, Duration.ofSeconds(1), 2, 1, time::incrementAndGet);
 
-    /** The user has come before. */
+    /** Fills the table, so that the next new key causes a sweep. */
     public Permits() {
+      limiter.tryAcquire("idle");
       limiter.tryAcquire("user");
       time.addAndGet(Duration.ofSeconds(10).toNanos());
     }

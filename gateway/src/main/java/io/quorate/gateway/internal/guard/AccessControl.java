@@ -13,6 +13,7 @@ import io.grpc.protobuf.StatusProto;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.status.PercentText;
 import io.quorate.resilience.Importance;
+import io.quorate.resilience.RateLimitDecision;
 import io.quorate.resilience.RateLimiter;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -26,13 +27,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which calls of one service are made, and tells the service who makes them. */
+/**
+ * Authenticates and rate-limits the calls to one service, and passes the caller's name on to it.
+ */
 public final class AccessControl {
   private static final Metadata.Key<String> API_KEY = key("x-api-key");
   private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
   private static final String BEARER = "Bearer ";
 
-  /** Nobody but the gateway can set these: what begins like them is dropped from requests. */
+  /** Only the gateway can set these headers: their prefix is stripped from incoming requests. */
   private static final Metadata.Key<String> CALLER = key("quorate-caller");
 
   private static final Metadata.Key<String> IMPORTANCE = key("quorate-importance");
@@ -41,7 +44,7 @@ public final class AccessControl {
   private final @Nullable TokenVerifier tokens;
   private final @Nullable RateLimiter limiter;
 
-  /** For {@link Guards}. */
+  /** Created by {@link Guards}. */
   AccessControl(GuardRules rules, @Nullable TokenVerifier tokens) {
     this.rules = rules;
     this.tokens = tokens;
@@ -56,22 +59,22 @@ public final class AccessControl {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  /** That it is not known who calls. */
+  /** Returns the error for a caller that could not be authenticated. */
   static StatusRuntimeException unknown(String why) {
     Metadata trailers = new Metadata();
     trailers.put(key("www-authenticate"), "Bearer");
     return Status.UNAUTHENTICATED.withDescription(why).asRuntimeException(trailers);
   }
 
-  /** That the service is told, and its policy. */
+  /** Returns the priority that is passed to the service and to its policy. */
   public Optional<Importance> importance() {
     return rules.importance();
   }
 
   /**
-   * Lets a call pass, or fails with a {@link StatusRuntimeException}.
+   * Admits a call, or fails with a {@link StatusRuntimeException}.
    *
-   * @param headers for the service, which gets to know the caller
+   * @param headers the upstream request's headers, to which the caller's name is added
    */
   public CompletableFuture<Void> check(Exchange exchange, Metadata headers) {
     rules
@@ -83,7 +86,7 @@ public final class AccessControl {
   private CompletableFuture<String> caller(Exchange exchange, Metadata headers) {
     String key = rules.callers().keys().isEmpty() ? null : headers.get(API_KEY);
     if (key != null) {
-      headers.discardAll(API_KEY); // It is a secret of the caller and the gateway.
+      headers.discardAll(API_KEY); // The key is a secret between caller and gateway.
     }
     if (rules.isPublic() || !rules.callers().areKnown()) {
       return CompletableFuture.completedFuture(
@@ -91,7 +94,7 @@ public final class AccessControl {
     }
     String authorization = headers.get(AUTHORIZATION);
     if (tokens != null && authorization != null) {
-      // The service must not read another one than the one that is checked here.
+      // The service must see only the token that is verified here.
       headers.discardAll(AUTHORIZATION);
       headers.put(AUTHORIZATION, authorization);
       return byToken(tokens, authorization);
@@ -138,8 +141,12 @@ public final class AccessControl {
     if (!caller.isEmpty()) {
       headers.put(CALLER, PercentText.encode(caller));
     }
-    if (limiter != null
-        && !limiter.tryAcquire(caller.isEmpty() ? address(exchange.client()) : caller)) {
+    if (limiter == null) {
+      return;
+    }
+    RateLimitDecision decision =
+        limiter.decide(caller.isEmpty() ? address(exchange.client()) : caller, 1);
+    if (!decision.isAllowed()) {
       Rate limit = rules.limit().orElseThrow();
       throw StatusProto.toStatusRuntimeException(
           com.google.rpc.Status.newBuilder()
@@ -149,13 +156,13 @@ public final class AccessControl {
               .addDetails(
                   Any.pack(
                       RetryInfo.newBuilder()
-                          .setRetryDelay(Durations.fromNanos(limit.pause().toNanos()))
+                          .setRetryDelay(Durations.fromNanos(decision.retryAfter().toNanos()))
                           .build()))
               .build());
     }
   }
 
-  /** A client of IPv6 has a network of its own: the first half of the address. */
+  /** An IPv6 client controls a whole /64 network, so that prefix identifies it. */
   private static String address(InetSocketAddress client) {
     InetAddress address = client.getAddress();
     byte[] bytes = address.getAddress();

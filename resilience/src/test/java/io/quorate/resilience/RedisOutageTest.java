@@ -1,0 +1,148 @@
+package io.quorate.resilience;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How many requests wait for a Redis that hangs. The test decides when each call returns. */
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class RedisOutageTest {
+  private static final int THREADS = 30;
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  private final AtomicLong now = new AtomicLong();
+  private final Semaphore returns = new Semaphore(0);
+  private final AtomicInteger blocked = new AtomicInteger();
+  private final AtomicInteger allowed = new AtomicInteger();
+  private final List<Thread> threads = new CopyOnWriteArrayList<>();
+  private volatile boolean blocks = true;
+  private volatile boolean fails = true;
+
+  private final RedisScript redis =
+      (script, keys, arguments) -> {
+        if (blocks) {
+          blocked.incrementAndGet();
+          returns.acquire();
+          if (fails) {
+            throw new SocketTimeoutException("Read timed out");
+          }
+        }
+        return 1L;
+      };
+
+  private SharedRateLimiter limiter = limiter(1_000);
+
+  private SharedRateLimiter limiter(int localBurst) {
+    RateLimiter fallback = RateLimiter.of(1, HOUR, localBurst, 1_000, now::get);
+    return new SharedRateLimiter("api", 1, HOUR, 100, redis, fallback, now::get);
+  }
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    returns.release(1_000);
+    for (Thread each : threads) {
+      each.join();
+    }
+  }
+
+  private static void await(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  private void startRequests(int keys) {
+    for (int i = 0; i < THREADS; i++) {
+      String key = "key " + i % keys;
+      threads.add(
+          Thread.ofPlatform()
+              .daemon()
+              .start(() -> allowed.addAndGet(limiter.tryAcquire(key) ? 1 : 0)));
+    }
+  }
+
+  private void awaitAllWaiting(int inRedis) {
+    await(
+        () ->
+            blocked.get() >= inRedis
+                && threads.stream().allMatch(each -> each.getState() == Thread.State.WAITING));
+  }
+
+  private void connect() {
+    blocks = false;
+    assertThat(limiter.tryAcquire("first")).isTrue();
+    blocks = true;
+  }
+
+  @ParameterizedTest(name = "{0} keys")
+  @ValueSource(ints = {1, THREADS})
+  void one_timeout_releases_all_threads_and_only_one_waits_for_each_probe(int keys) {
+    startRequests(keys);
+    awaitAllWaiting(1);
+    returns.release();
+    await(() -> allowed.get() == THREADS);
+    assertThat(blocked).hasValue(1);
+
+    for (int round = 2; round <= 4; round++) {
+      int total = round * THREADS;
+      now.addAndGet(SharedRateLimiter.PAUSE.toNanos());
+      startRequests(keys);
+      await(() -> allowed.get() == total - 1);
+      returns.release();
+      await(() -> allowed.get() == total);
+      assertThat(blocked).hasValue(round);
+    }
+  }
+
+  @Test
+  void few_threads_enter_a_client_that_has_stopped_responding() {
+    connect();
+    startRequests(THREADS);
+    awaitAllWaiting(RedisBuckets.UNANSWERED_MAX);
+    returns.release();
+    await(() -> allowed.get() == THREADS - RedisBuckets.UNANSWERED_MAX + 1);
+    assertThat(blocked).hasValue(RedisBuckets.UNANSWERED_MAX);
+  }
+
+  @Test
+  void each_response_of_a_slow_redis_admits_more_concurrent_requests() {
+    fails = false;
+    connect();
+    startRequests(THREADS);
+    awaitAllWaiting(RedisBuckets.UNANSWERED_MAX);
+    returns.release();
+    await(() -> blocked.get() == 2 * RedisBuckets.UNANSWERED_MAX);
+    returns.release(THREADS);
+    await(() -> allowed.get() == THREADS);
+    assertThat(blocked).hasValue(THREADS);
+  }
+
+  @Test
+  void a_cost_above_the_burst_of_the_fallback_overdraws_its_bucket() {
+    limiter = limiter(2);
+    returns.release();
+    assertThat(limiter.tryAcquire("ann", 10)).isTrue();
+    assertThat(limiter.decide("ann", 1))
+        .isEqualTo(new RateLimitDecision(false, HOUR.multipliedBy(9)));
+  }
+
+  @Test
+  void an_interrupted_request_falls_back_and_keeps_its_flag() {
+    Thread.currentThread().interrupt();
+    assertThat(limiter.tryAcquire("ann")).isTrue();
+    assertThat(Thread.interrupted()).isTrue();
+  }
+}
