@@ -62,6 +62,22 @@ class BalancingTest {
   }
 
   @Test
+  void a_change_of_weights_moves_the_traffic() {
+    Registration stable = register(1);
+    Registration canary = register(2);
+    canary.update(instance -> instance.weight(0));
+    world.pass(Duration.ofSeconds(1));
+    SimChannel channel = channel();
+    world.pass(Duration.ofSeconds(1));
+    assertThat(calls(channel, 500, Status.OK)).containsOnlyKeys(1);
+
+    stable.update(instance -> instance.weight(80));
+    canary.update(instance -> instance.weight(20));
+    world.pass(Duration.ofSeconds(1));
+    assertThat(calls(channel, 2_000, Status.OK).get(2)).isBetween(280, 520);
+  }
+
+  @Test
   void names_are_resolved_again_on_the_channels_offload_executor() {
     register(1);
     SimChannel channel = channel();

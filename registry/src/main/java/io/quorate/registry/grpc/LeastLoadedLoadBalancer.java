@@ -22,28 +22,28 @@ import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a connection to each server, and picks among those that are up. */
+/** Maintains a connection to each server, and lets a {@link Picker} choose among the ready ones. */
 final class LeastLoadedLoadBalancer extends LoadBalancer {
   private final Helper helper;
   private final Ticker ticker;
   private final IntUnaryOperator random;
 
-  /** By their addresses: another order or other metadata does not end a connection. */
+  /** Keyed by address, so that a change of order or metadata closes no connection. */
   private final Map<List<SocketAddress>, Server> servers = new LinkedHashMap<>();
 
   private String zone = "";
   private Status lastFailure = Status.UNAVAILABLE.withDescription("no server was reached yet");
 
   /**
-   * Whether no server takes calls. Those from before are kept until there are others: outlier
-   * detection, which may still have ejected one, cannot take a new connection to it.
+   * Whether the service has no serving instance. The previous subchannels are kept until there are
+   * new addresses, because outlier detection cannot accept a new subchannel for an ejected one.
    */
   private boolean isEmpty;
 
   /**
-   * No servers.
+   * Creates a balancer without servers.
    *
-   * @param random a number from 0 to a bound, exclusive
+   * @param random returns a random number from 0 to its argument, exclusive
    */
   LeastLoadedLoadBalancer(Helper helper, Ticker ticker, IntUnaryOperator random) {
     this.helper = helper;
@@ -75,7 +75,7 @@ final class LeastLoadedLoadBalancer extends LoadBalancer {
     public void onSubchannelState(ConnectivityStateInfo info) {
       ConnectivityState next = info.getState();
       if (next == SHUTDOWN || servers.get(addresses) != this) {
-        return; // A server that was removed may still say why its connection has ended.
+        return; // A removed server may still report why its connection closed.
       }
       if (next == TRANSIENT_FAILURE && !isEmpty) {
         lastFailure = info.getStatus();
@@ -84,7 +84,7 @@ final class LeastLoadedLoadBalancer extends LoadBalancer {
       if (next == IDLE && !isEmpty) {
         subchannel.requestConnection();
       }
-      // A server that cannot be reached counts as such until it is reached: not while it is tried.
+      // An unreachable server stays in TRANSIENT_FAILURE while it reconnects.
       if (state != TRANSIENT_FAILURE || next == READY) {
         state = next;
       }
@@ -155,8 +155,12 @@ final class LeastLoadedLoadBalancer extends LoadBalancer {
     List<Picker.Choice> ready = new ArrayList<>();
     List<Picker.Choice> elsewhere = new ArrayList<>();
     boolean isConnecting = false;
+    // Servers with the weight 0 must not get calls just because they have connected first.
+    boolean isWeightExpected =
+        servers.values().stream()
+            .anyMatch(each -> each.weight > 0 && each.state != TRANSIENT_FAILURE);
     for (Server each : isEmpty ? List.<Server>of() : servers.values()) {
-      if (each.state == READY) {
+      if (each.state == READY && (each.weight > 0 || !isWeightExpected)) {
         boolean isNear = zone.isEmpty() || zone.equals(each.zone);
         (isNear ? ready : elsewhere)
             .add(new Picker.Choice(each.subchannel, each.load, each.weight, each.sinceNanos));
@@ -172,7 +176,7 @@ final class LeastLoadedLoadBalancer extends LoadBalancer {
     }
   }
 
-  /** The same answer to each call. */
+  /** Returns the same result for every call. */
   private static final class Fixed extends SubchannelPicker {
     private final PickResult result;
 

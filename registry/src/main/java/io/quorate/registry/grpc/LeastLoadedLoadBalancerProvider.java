@@ -9,16 +9,17 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The policy {@code registry_least_loaded}: of two random servers each call goes to the one that is
- * likely to answer first; servers in another zone only if those in the client's are busy. Channels
- * to {@code registry:///…} use it by default; it works with other resolvers too.
+ * The load-balancing policy {@code registry_least_loaded}. It distributes calls in proportion to
+ * the instances' weights, diverts them from instances that are slow or failing, and prefers the
+ * client's zone. Channels to {@code registry:///…} use it by default. It also works with other name
+ * resolvers, whose addresses all have the same weight.
  */
 public final class LeastLoadedLoadBalancerProvider extends LoadBalancerProvider {
   static final String NAME = "registry_least_loaded";
   static final String ZONE = "zone";
   private static final int PRIORITY = 5;
 
-  /** For gRPC. */
+  /** Called by gRPC's service loader. */
   public LeastLoadedLoadBalancerProvider() {}
 
   @Override
@@ -42,7 +43,7 @@ public final class LeastLoadedLoadBalancerProvider extends LoadBalancerProvider 
         helper, Ticker.system(), bound -> ThreadLocalRandom.current().nextInt(bound));
   }
 
-  /** The one setting is {@code zone}: servers there are preferred. */
+  /** Parses the only setting, {@code zone}: the zone whose servers are preferred. */
   @Override
   public ConfigOrError parseLoadBalancingPolicyConfig(Map<String, ?> config) {
     Object zone = config.get(ZONE);

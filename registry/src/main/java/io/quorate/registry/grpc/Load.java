@@ -9,45 +9,50 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How busy a server is, as this client sees it:
+ * The latency, success rate and calls in flight of one server, as this client observes them.
  *
- * <pre>  cost = latency · (calls in flight + 1) / (share of successes)²</pre>
+ * <p>Latency and success rate are moving averages in which the previous value has the weight {@code
+ * exp(-Δt / τ)}, with τ = 2 s. While calls are waiting for a response, half their mean age is a
+ * lower bound of the latency, so a hanging server is detected before any call times out.
  *
- * The latency is a moving average, or the age of the calls that wait for an answer if they are
- * older than that: a server that hangs is noticed before its first answer. Both averages forget
- * what is older than some seconds, {@code w = exp(-Δt / τ)}.
- *
- * <p>Threads update the averages without a lock. Now and then one overwrites what another has just
- * added: it does not matter for an average.
+ * <p>Threads update the averages without a lock. An update is occasionally lost, which does not
+ * matter for an average.
  */
 final class Load extends ClientStreamTracer.Factory {
   private static final double TAU_NANOS = 2e9;
-  private static final double SUCCESSES_MIN = 0.05;
+  private static final double SUCCESS_RATE_MIN = 0.05;
 
-  /** Doubled for each failure in a row, three times at most. */
+  /** The minimum weight of a sample, so that simultaneous responses still count. */
+  private static final double SAMPLE_WEIGHT_MIN = 0.05;
+
+  /** Caps a sample at this multiple of the average: one GC pause does not make a server slow. */
+  private static final double OUTLIER_FACTOR = 4;
+
+  /** The delay before a probe. It doubles with each consecutive failure, up to 8 s. */
   private static final long PROBE_NANOS = 1_000_000_000L;
 
   private static final int DOUBLINGS_MAX = 3;
 
-  /** Without any answer yet: short, so that a new server gets its first calls. */
-  private static final double LATENCY_MIN_NANOS = 1e5;
+  /** Differences below this latency are noise. It also applies to a server without samples. */
+  private static final double LATENCY_MIN_NANOS = 2.5e5;
 
   private final Ticker ticker;
   private final long beginNanos;
 
-  /** Calls that have not ended, streams included. */
+  /** The calls that have not ended, including streams. */
   private final AtomicInteger inFlight = new AtomicInteger();
 
-  /** Calls that have no answer yet, and the sum of the times when they began. */
+  /** The unary calls without a response, and the sum of their start times. */
   private final AtomicInteger waiting = new AtomicInteger();
 
   private final AtomicLong waitingSince = new AtomicLong();
 
-  private volatile double latencyNanos;
-  private volatile double successes = 1;
+  private volatile double averageNanos;
+  private volatile double successRate = 1;
+  private volatile int consecutiveFailures;
 
-  /** In a row. */
-  private volatile int failures;
+  /** The number of latency samples. The first is ignored: it includes class loading. */
+  private final AtomicLong samples = new AtomicLong();
 
   private final ClientStreamTracer.Factory streams = new Streams();
 
@@ -63,40 +68,59 @@ final class Load extends ClientStreamTracer.Factory {
     return ticker.nanos() - beginNanos;
   }
 
-  double cost() {
-    return answerTime() * (inFlight.get() + 1);
+  /** Returns the expected time until a response; always positive. */
+  double latencyNanos() {
+    int calls = waiting.get();
+    double age = calls <= 0 ? 0 : now() - (double) waitingSince.get() / calls;
+    return Math.max(LATENCY_MIN_NANOS, Math.max(averageNanos, age / 2));
   }
 
-  /** The cost without the calls in flight: how long an answer takes, with failures counted in. */
-  double answerTime() {
-    int without = waiting.get();
-    double age = without <= 0 ? 0 : now() - (double) waitingSince.get() / without;
-    return Math.max(LATENCY_MIN_NANOS, Math.max(latencyNanos, age)) / (successes * successes);
+  /** Returns the recent ratio of successful calls; always positive. */
+  double successRate() {
+    return successRate;
   }
 
-  /** Whether the last call has failed. */
+  int inFlight() {
+    return inFlight.get();
+  }
+
+  /** Returns whether the most recent call failed. */
   boolean isFailing() {
-    return failures > 0;
+    return consecutiveFailures > 0;
   }
 
-  /** Whether it was not picked for so long that it may have recovered. */
+  /** Returns whether the server has been without calls for so long that it may have recovered. */
   boolean isProbeDue() {
-    return now() - pickedNanos > PROBE_NANOS << Math.min(failures, DOUBLINGS_MAX);
+    return now() - pickedNanos > PROBE_NANOS << Math.min(consecutiveFailures, DOUBLINGS_MAX);
   }
 
   void picked() {
     pickedNanos = now();
   }
 
-  private void update(double newLatencyNanos, boolean isSuccess) {
+  /** Records a result, and returns its weight in the averages. */
+  private double recordResult(boolean isSuccess) {
     long now = now();
-    double kept = Math.exp(-Math.max(0, now - updatedNanos) / TAU_NANOS);
-    // Many calls at the same time count at least a little each.
-    double old = Math.min(kept, 0.95);
+    double weight =
+        Math.max(SAMPLE_WEIGHT_MIN, 1 - Math.exp(-Math.max(0, now - updatedNanos) / TAU_NANOS));
     updatedNanos = now;
-    failures = isSuccess ? 0 : Math.min(failures, DOUBLINGS_MAX) + 1;
-    latencyNanos = latencyNanos * old + newLatencyNanos * (1 - old);
-    successes = Math.max(SUCCESSES_MIN, successes * old + (isSuccess ? 1 - old : 0));
+    consecutiveFailures = isSuccess ? 0 : Math.min(consecutiveFailures, DOUBLINGS_MAX) + 1;
+    successRate = Math.max(SUCCESS_RATE_MIN, successRate * (1 - weight) + (isSuccess ? weight : 0));
+    return weight;
+  }
+
+  private void recordLatency(double nanos, double weight, boolean isSuccess) {
+    double average = averageNanos;
+    if (!isSuccess && nanos < average) {
+      return; // Failing quickly must not make a server look fast.
+    }
+    long earlier = samples.getAndIncrement();
+    if (earlier == 1) {
+      averageNanos = nanos;
+    } else if (earlier > 1) {
+      double sample = Math.min(nanos, OUTLIER_FACTOR * Math.max(average, LATENCY_MIN_NANOS));
+      averageNanos = average + (sample - average) * Math.max(weight, 1.0 / earlier);
+    }
   }
 
   @Override
@@ -105,7 +129,7 @@ final class Load extends ClientStreamTracer.Factory {
     return new Call(true);
   }
 
-  /** For streams: how long their first message takes says nothing about the server. */
+  /** Returns the tracer for streams, whose time to the first message is not a latency. */
   ClientStreamTracer.Factory streams() {
     return streams;
   }
@@ -118,7 +142,7 @@ final class Load extends ClientStreamTracer.Factory {
     }
   }
 
-  private static boolean isServersFault(Status status) {
+  private static boolean isServerFailure(Status status) {
     return switch (status.getCode()) {
       case UNAVAILABLE,
           INTERNAL,
@@ -134,9 +158,9 @@ final class Load extends ClientStreamTracer.Factory {
 
   private final class Call extends ClientStreamTracer {
     private final long begunNanos = now();
-    private final AtomicBoolean isAnswered = new AtomicBoolean();
+    private final AtomicBoolean hasResponse = new AtomicBoolean();
 
-    /** Whether it counts how long the answer takes. */
+    /** Whether the time until the response is a latency sample. */
     private final boolean isTimed;
 
     Call(boolean isTimed) {
@@ -148,28 +172,27 @@ final class Load extends ClientStreamTracer.Factory {
       }
     }
 
-    private void answered(boolean isSuccess) {
-      if (!isAnswered.compareAndSet(false, true)) {
+    private void responded(boolean isSuccess) {
+      if (!hasResponse.compareAndSet(false, true)) {
         return;
       }
+      double weight = recordResult(isSuccess);
       if (isTimed) {
         waiting.decrementAndGet();
         waitingSince.addAndGet(-begunNanos);
-        update((double) (now() - begunNanos), isSuccess);
-      } else {
-        update(latencyNanos, isSuccess);
+        recordLatency((double) (now() - begunNanos), weight, isSuccess);
       }
     }
 
     @Override
     public void inboundHeaders(Metadata headers) {
-      answered(true);
+      responded(true);
     }
 
     @Override
     public void streamClosed(Status status) {
       inFlight.decrementAndGet();
-      answered(!isServersFault(status));
+      responded(!isServerFailure(status));
     }
   }
 }

@@ -6,59 +6,84 @@ import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.LoadBalancer.SubchannelPicker;
 import io.grpc.MethodDescriptor;
 import io.quorate.core.time.Ticker;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 
 /**
- * Picks the less loaded of two random servers. That spreads calls almost as well as looking at all
- * servers, and clients do not all run to the same one (Mitzenmacher, "The power of two choices in
- * randomized load balancing", 2001).
+ * Distributes calls in proportion to the servers' weights, and diverts them from servers that are
+ * slow or failing.
  *
- * <p>Servers in other zones get calls if those in this one take {@value #SPILL_OVER} times as long,
- * or if there are none.
+ * <p>It draws a server by weight and compares it with a second one (Mitzenmacher, "The power of two
+ * choices in randomized load balancing", 2001). Always taking the better of the two would make the
+ * traffic follow small differences in load instead of the weights. So the first server keeps the
+ * call with the probability
  *
- * <p>A new server gets its full share only after {@value #WARM_UP_SECONDS} s: a JVM is slow at
- * first. One that loses each comparison still gets a call now and then, which shows whether it has
- * recovered.
+ * <pre>  min(1, 2 · latency₂ / latency₁)² · min(1, 1.2 · successRate₁ / successRate₂)⁴</pre>
+ *
+ * which is 1 for comparable servers; the factor 2 grows to 4 if the second server has a much
+ * smaller weight. The first also loses the call if it has far more calls in flight than its weight
+ * explains, which evens out long-lived streams.
+ *
+ * <p>The same comparison, with a factor of 3 for the latency, sends calls to other zones. A new
+ * server reaches its full weight after {@value #WARM_UP_SECONDS} s (slow start). A server that
+ * loses every comparison still gets an occasional probe, which detects its recovery. Servers with
+ * the weight 0 get calls only if there are no others.
  */
 final class Picker extends SubchannelPicker {
   private static final int WARM_UP_SECONDS = 30;
   static final long WARM_UP_NANOS = WARM_UP_SECONDS * 1_000_000_000L;
-  private static final double SHARE_MIN = 0.1;
+  private static final double WARM_UP_MIN = 0.1;
 
-  /** A client with few calls must not spend them on probes of servers that hang. */
+  /** Enough that a server at the start of its warm-up is practically never accepted by default. */
+  private static final int WARM_UP_DRAWS_MAX = 100;
+
+  /** Limits probes to 5 % of the calls, even for a client that makes few calls. */
   private static final int CALLS_PER_PROBE = 20;
 
-  private static final int DRAWS_MAX = 4;
-
-  private static final int SPILL_OVER = 3;
+  private static final int COMPARISONS_MAX = 4;
+  private static final double LATENCY_TOLERANCE = 2;
+  private static final double ZONE_LATENCY_TOLERANCE = 3;
+  private static final double SUCCESS_TOLERANCE = 1.2;
+  private static final int CHANCE_STEPS = 1 << 20;
+  private static final int NONE = -1;
 
   /**
-   * A server that is up.
+   * A connected server.
    *
-   * @param sinceNanos when it was first seen
+   * @param sinceNanos when its warm-up began
    */
   record Choice(Subchannel subchannel, Load load, int weight, long sinceNanos) {
-    double cost(long now) {
-      double share = Math.min(1, Math.max(SHARE_MIN, (now - sinceNanos) / (double) WARM_UP_NANOS));
-      return load.cost() / (Math.max(weight, SHARE_MIN) * share);
+    /** Returns the fraction of its weight that the server has reached. */
+    double warmth(long now) {
+      return Math.clamp((now - sinceNanos) / (double) WARM_UP_NANOS, WARM_UP_MIN, 1);
+    }
+
+    /** A server with the weight 0 is only ever compared with others like it. */
+    int positiveWeight() {
+      return Math.max(1, weight);
     }
   }
 
-  private final List<Choice> near;
-  private final List<Choice> far;
+  private final Pool near;
+  private final Pool far;
   private final Ticker ticker;
   private final IntUnaryOperator random;
 
   /**
-   * A picker.
+   * Creates a picker for at least one server.
    *
-   * @param near the servers in this zone, or all
-   * @param far those in other zones
+   * @param near the servers in the client's zone, or all servers if it has none
+   * @param far the servers in other zones
    */
   Picker(List<Choice> near, List<Choice> far, Ticker ticker, IntUnaryOperator random) {
-    this.near = List.copyOf(near);
-    this.far = List.copyOf(far);
+    int weightMin =
+        Stream.concat(near.stream(), far.stream()).anyMatch(each -> each.weight > 0) ? 1 : 0;
+    Pool here = new Pool(near, weightMin);
+    Pool there = new Pool(far, weightMin);
+    this.near = here.isEmpty() ? there : here;
+    this.far = here.isEmpty() ? here : there;
     this.ticker = ticker;
     this.random = random;
   }
@@ -71,52 +96,129 @@ final class Picker extends SubchannelPicker {
         picked.subchannel, isTimed ? picked.load : picked.load.streams());
   }
 
-  /** The server for the next call. */
+  /** Returns the server for the next call. */
   Choice pick() {
-    Choice picked = random.applyAsInt(CALLS_PER_PROBE) == 0 ? probe() : choose();
+    Choice picked = choose(ticker.nanos());
     picked.load.picked();
     return picked;
   }
 
-  /** A random server that may have recovered, or the usual choice. */
-  private Choice probe() {
-    List<Choice> choices = near.isEmpty() ? far : near;
-    Choice one = choices.get(random.applyAsInt(choices.size()));
-    return one.load.isProbeDue() ? one : choose();
+  private Choice choose(long now) {
+    int first = near.draw(NONE, now);
+    if (near.isProbe(first)) {
+      return near.choices.get(first);
+    }
+    Choice here = near.challenge(first, now);
+    if (far.isEmpty()) {
+      return here;
+    }
+    int firstFar = far.draw(NONE, now);
+    if (here.load.isFailing() && far.choices.get(firstFar).load.isProbeDue()) {
+      return far.choices.get(firstFar); // Its statistics may be from a failure long ago.
+    }
+    Choice there = far.challenge(firstFar, now);
+    return chance(keepProbability(here.load, there.load, ZONE_LATENCY_TOLERANCE)) ? here : there;
   }
 
-  private Choice choose() {
-    if (near.isEmpty() || far.isEmpty()) {
-      return choose(near.isEmpty() ? far : near);
-    }
-    Choice here = choose(near);
-    Choice there = far.get(random.applyAsInt(far.size()));
-    if (here.load.isFailing() && there.load.isProbeDue()) {
-      return there; // It may have failed once, long ago.
-    }
-    return here.load.answerTime() > SPILL_OVER * there.load.answerTime() ? there : here;
+  private static double keepProbability(Load drawn, Load other, double latencyTolerance) {
+    double reliability = Math.min(1, SUCCESS_TOLERANCE * drawn.successRate() / other.successRate());
+    // A server that fails quickly is not a fast one.
+    double speed =
+        other.isFailing() && !drawn.isFailing()
+            ? 1
+            : Math.min(1, latencyTolerance * other.latencyNanos() / drawn.latencyNanos());
+    double root = speed * reliability * reliability;
+    return root * root;
   }
 
-  private Choice choose(List<Choice> choices) {
-    if (choices.size() == 1) {
-      return choices.getFirst();
-    }
-    Choice picked = ofTwo(choices);
-    // Both can be among those that fail.
-    for (int i = 1; i < DRAWS_MAX && picked.load.isFailing(); i++) {
-      picked = ofTwo(choices);
-    }
-    return picked;
+  /**
+   * Grows from 2 to 4 as the other server's weight falls to a hundredth. A slow call now and then
+   * would otherwise divert several times a canary's own share to it.
+   */
+  private static double latencyTolerance(Choice drawn, Choice other) {
+    double ratio = (double) drawn.positiveWeight() / other.positiveWeight();
+    return LATENCY_TOLERANCE + (ratio <= 1 ? 0 : Math.min(2, Math.log10(ratio)));
   }
 
-  private Choice ofTwo(List<Choice> choices) {
-    int count = choices.size();
-    int first = random.applyAsInt(count);
-    int second = random.applyAsInt(count - 1);
-    Choice one = choices.get(first);
-    Choice other = choices.get(second < first ? second : second + 1);
-    long now = ticker.nanos();
-    boolean isOneBetter = one.cost(now) <= other.cost(now);
-    return isOneBetter ? one : other;
+  /** The margins are wide because random variation must not shift traffic between the servers. */
+  private static boolean isCrowded(Choice drawn, Choice other) {
+    return !other.load.isFailing()
+        && (drawn.load.inFlight() - 3L) * other.positiveWeight()
+            > 2 * (other.load.inFlight() + 2L) * drawn.positiveWeight()
+        && other.load.latencyNanos() <= LATENCY_TOLERANCE * drawn.load.latencyNanos();
+  }
+
+  private boolean chance(double probability) {
+    return probability >= 1 || random.applyAsInt(CHANCE_STEPS) < probability * CHANCE_STEPS;
+  }
+
+  /** Servers that are drawn by weight. */
+  private final class Pool {
+    final List<Choice> choices;
+
+    /** The sums of the weights: server i owns the numbers from starts[i] to starts[i + 1] - 1. */
+    private final int[] starts;
+
+    Pool(List<Choice> all, int weightMin) {
+      choices = all.stream().filter(each -> each.weight >= weightMin).toList();
+      starts = new int[choices.size() + 1];
+      for (int i = 0; i < choices.size(); i++) {
+        starts[i + 1] = starts[i] + choices.get(i).positiveWeight();
+      }
+    }
+
+    boolean isEmpty() {
+      return choices.isEmpty();
+    }
+
+    private int totalWeight() {
+      return starts[choices.size()];
+    }
+
+    /** Returns the index of a random server other than {@code excluded}, by warmed-up weight. */
+    int draw(int excluded, long now) {
+      int gap = excluded == NONE ? 0 : choices.get(excluded).positiveWeight();
+      for (int draws = 1; ; draws++) {
+        int point = random.applyAsInt(totalWeight() - gap);
+        if (excluded != NONE && point >= starts[excluded]) {
+          point += gap;
+        }
+        int found = Arrays.binarySearch(starts, point);
+        int index = found >= 0 ? found : -found - 2;
+        if (draws == WARM_UP_DRAWS_MAX || chance(choices.get(index).warmth(now))) {
+          return index;
+        }
+      }
+    }
+
+    /**
+     * Returns whether a drawn server gets the call without a comparison. Servers are probed equally
+     * often, but none more often than its weight allows.
+     */
+    boolean isProbe(int drawn) {
+      Choice choice = choices.get(drawn);
+      double meanWeight = (double) totalWeight() / choices.size();
+      return choice.load.isProbeDue()
+          && chance(meanWeight / choice.positiveWeight() / CALLS_PER_PROBE);
+    }
+
+    /** Returns the drawn server or a clearly better one. */
+    Choice challenge(int drawn, long now) {
+      int best = drawn;
+      for (int i = 0; i < COMPARISONS_MAX && choices.size() > 1; i++) {
+        int second = draw(best, now);
+        Choice one = choices.get(best);
+        Choice other = choices.get(second);
+        if (isCrowded(one, other)
+            || !chance(keepProbability(one.load, other.load, latencyTolerance(one, other)))) {
+          best = second;
+        }
+        // The comparison is repeated only if both servers may be bad.
+        if (!one.load.isFailing() || !other.load.isFailing()) {
+          break;
+        }
+      }
+      return choices.get(best);
+    }
   }
 }

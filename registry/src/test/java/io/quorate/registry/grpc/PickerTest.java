@@ -1,6 +1,7 @@
 package io.quorate.registry.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.grpc.Attributes;
 import io.grpc.ClientStreamTracer;
@@ -12,7 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls to simulated servers in virtual time. */
 class PickerTest {
@@ -71,14 +75,17 @@ class PickerTest {
         ClientStreamTracer.StreamInfo.newBuilder().build(), new Metadata());
   }
 
+  private Picker picker() {
+    return new Picker(
+        servers.subList(0, near),
+        servers.subList(near, servers.size()),
+        world.ticker(),
+        world.random()::below);
+  }
+
   private void run(Duration time) {
     Arrays.fill(calls, 0);
-    Picker picker =
-        new Picker(
-            servers.subList(0, near),
-            servers.subList(near, SERVERS),
-            world.ticker(),
-            world.random()::below);
+    Picker picker = picker();
     for (long i = time.dividedBy(betweenCalls); i > 0; i--) {
       Picker.Choice picked = picker.pick();
       int server = ((Numbered) picked.subchannel()).number;
@@ -98,6 +105,140 @@ class PickerTest {
 
   private double share(int server) {
     return (double) calls[server] / Arrays.stream(calls).sum();
+  }
+
+  /** Replaces the servers with as many as there are weights. */
+  private void weigh(int... weights) {
+    servers.clear();
+    for (int weight : weights) {
+      servers.add(
+          new Picker.Choice(
+              new Numbered(servers.size()),
+              new Load(world.ticker()),
+              weight,
+              world.nanos() - Picker.WARM_UP_NANOS));
+    }
+    near = weights.length;
+  }
+
+  /** Each caller makes one call after the other, with log-normally distributed latencies. */
+  private void runCallers(int callers, int total, double sigma, double errorRate) {
+    Arrays.fill(calls, 0);
+    Picker picker = picker();
+    Random random = new Random(world.random().nextLong());
+    Runnable caller =
+        new Runnable() {
+          @Override
+          public void run() {
+            if (Arrays.stream(calls).sum() == total) {
+              return;
+            }
+            Picker.Choice picked = picker.pick();
+            int server = ((Numbered) picked.subchannel()).number;
+            calls[server]++;
+            ClientStreamTracer call = begin(picked.load());
+            double nanos = latency[server].toNanos() * Math.exp(sigma * random.nextGaussian());
+            Status status = random.nextDouble() < errorRate ? Status.UNKNOWN : result[server];
+            world.after(
+                Duration.ofNanos((long) nanos),
+                () -> {
+                  call.streamClosed(status);
+                  run();
+                });
+          }
+        };
+    for (int i = 0; i < callers; i++) {
+      caller.run();
+    }
+    while (servers.stream().anyMatch(each -> each.load().inFlight() > 0)) {
+      world.advance(USUAL);
+    }
+  }
+
+  @ParameterizedTest(name = "{0} callers")
+  @ValueSource(ints = {1, 2, 4, 16, 64, 500})
+  void weights_are_shares_of_the_traffic(int callers) {
+    int[][] cases = {{80, 20}, {99, 1}, {1, 2, 3}, {100, 100, 100, 100, 20}};
+    // Constant latencies; usual variation; a long tail together with 1 % errors.
+    double[][] services = {{0, 0}, {0.5, 0}, {1, 0.01}};
+    for (int[] weights : cases) {
+      for (double[] service : services) {
+        weigh(weights);
+        runCallers(callers, 30_000, service[0], service[1]);
+        for (int i = 0; i < weights.length; i++) {
+          double expected = (double) weights[i] / Arrays.stream(weights).sum();
+          assertThat(share(i))
+              .as("server %d of %s, %s", i, Arrays.toString(weights), Arrays.toString(service))
+              .isCloseTo(expected, within(service[1] == 0 ? 0.01 : 0.02));
+        }
+      }
+    }
+  }
+
+  @Test
+  void probes_do_not_inflate_a_small_share_at_a_client_with_few_calls() {
+    weigh(99, 1);
+    betweenCalls = Duration.ofSeconds(5);
+    run(Duration.ofDays(1));
+    assertThat(share(1)).isBetween(0.007, 0.013);
+  }
+
+  @Test
+  void a_slow_first_call_or_one_outlier_does_not_shift_the_shares() {
+    weigh(80, 20);
+    for (int round = 0; round < 2; round++) {
+      ClientStreamTracer slow = begin(servers.getFirst().load());
+      world.advance(Duration.ofMillis(500));
+      slow.streamClosed(Status.OK);
+      runCallers(1, 500, 0, 0);
+      assertThat(share(1)).isBetween(0.14, 0.26);
+    }
+  }
+
+  @Test
+  void the_weight_zero_gets_calls_only_if_all_have_it() {
+    weigh(0, 0, 1);
+    near = 2;
+    run(Duration.ofSeconds(10));
+    assertThat(share(2)).isOne();
+    weigh(0, 0);
+    run(Duration.ofSeconds(10));
+    assertThat(share(0)).isBetween(0.45, 0.55);
+  }
+
+  @ParameterizedTest(name = "{0} callers")
+  @ValueSource(ints = {1, 16})
+  void a_heavy_server_is_avoided_while_it_fails_or_is_slow(int callers) {
+    weigh(99, 1);
+    latency[0] = Duration.ofNanos(100_000);
+    result[0] = Status.UNAVAILABLE;
+    runCallers(callers, 1_000, 0.3, 0);
+    runCallers(callers, 5_000, 0.3, 0);
+    assertThat(share(0)).isLessThan(0.02);
+
+    latency[0] = USUAL.multipliedBy(20);
+    result[0] = Status.OK;
+    runCallers(callers, 20_000, 0.3, 0);
+    runCallers(callers, 5_000, 0.3, 0);
+    assertThat(share(0)).isLessThan(0.05);
+
+    latency[0] = USUAL;
+    runCallers(callers, 20_000, 0.3, 0);
+    runCallers(callers, 5_000, 0.3, 0);
+    assertThat(share(0)).isGreaterThan(0.97);
+  }
+
+  @Test
+  void new_streams_avoid_a_server_that_has_far_more_than_its_share() {
+    weigh(100, 100);
+    for (int i = 0; i < 1_000; i++) {
+      begin(servers.getFirst().load().streams());
+    }
+    Picker picker = picker();
+    for (int i = 0; i < 400; i++) {
+      begin(picker.pick().load().streams());
+    }
+    assertThat(servers.getLast().load().inFlight()).isEqualTo(400);
   }
 
   @Test
