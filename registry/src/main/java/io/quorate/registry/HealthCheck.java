@@ -1,87 +1,151 @@
 package io.quorate.registry;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.core.time.Timers;
 import io.quorate.registry.internal.EventLoop;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks a service from time to time whether it is well. One failure says little: only several in a
- * row take it out, and several successes take it in again.
+ * Runs a health check periodically, with a timeout. The status changes only after several
+ * consecutive failures or successes, which prevents flapping. Used on the {@link EventLoop}.
  */
 final class HealthCheck {
+  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+
   private static final Logger log = LoggerFactory.getLogger(HealthCheck.class);
   private static final int FAILURES = 3;
   private static final int SUCCESSES = 2;
 
+  /**
+   * Bounds the threads in checks that ignore their interrupt. It is not 1, so that a single stuck
+   * check does not keep a recovered instance out of service forever.
+   */
+  private static final int RUNNING_MAX = 2;
+
   private final EventLoop loop;
   private final Executor executor;
+  private final String instance;
   private final Duration every;
+  private final Duration timeout;
   private final BooleanSupplier check;
-  private final Consumer<Boolean> told;
+  private final Consumer<Boolean> listener;
 
-  /** The last result, and how many in a row were the same. */
-  private boolean last;
+  private boolean lastResult;
 
-  private int inARow;
+  /** How often in a row {@link #lastResult} has occurred. */
+  private long consecutive;
 
-  private Timers.Timer next = () -> {};
-  private boolean isClosed;
+  /** The checks that occupy a thread, including those that have timed out. */
+  private int running;
+
+  /** The check whose result is awaited. */
+  private @Nullable Future<Boolean> current;
+
+  /** The timeout of the current check, or the start of the next one. */
+  private Timers.Timer timer = () -> {};
 
   /**
-   * A check.
+   * Creates a health check.
    *
-   * @param executor runs it; it may take long
-   * @param told whether the service is well, each time when there were enough results in a row:
-   *     others may have changed its status since the last time
+   * @param executor runs the check, which may block
+   * @param instance the name for the log
+   * @param listener receives the health whenever a series of equal results reaches its threshold,
+   *     even if it is unchanged: the application may have set the status in the meantime
    */
   HealthCheck(
       EventLoop loop,
       Executor executor,
+      String instance,
       Duration every,
+      Duration timeout,
       BooleanSupplier check,
-      Consumer<Boolean> told) {
+      Consumer<Boolean> listener) {
     this.loop = loop;
     this.executor = executor;
-    this.every = every;
-    this.check = check;
-    this.told = told;
+    this.instance = instance;
+    this.every = requirePositive("every", every);
+    this.timeout = requirePositive("timeout", timeout);
+    this.check = requireNonNull(check, "check");
+    this.listener = listener;
+  }
+
+  private static Duration requirePositive(String name, Duration value) {
+    if (!requireNonNull(value, name).isPositive()) {
+      throw new IllegalArgumentException("%s: %s (expected: > 0)".formatted(name, value));
+    }
+    return value;
   }
 
   void begin() {
-    next = loop.after(every, () -> executor.execute(this::run));
+    timer = loop.after(every, this::start);
   }
 
-  private void run() {
-    boolean result;
-    try {
-      result = check.getAsBoolean();
-    } catch (RuntimeException failure) {
-      log.error("registry.health.failed", failure);
-      result = false;
-    }
-    boolean known = result;
-    loop.execute(() -> result(known));
-  }
-
-  private void result(boolean now) {
-    if (isClosed) {
+  private void start() {
+    if (running == RUNNING_MAX) {
+      record(false);
       return;
     }
-    inARow = now == last ? inARow + 1 : 1;
-    last = now;
-    if (inARow == (now ? SUCCESSES : FAILURES)) {
-      told.accept(now);
+    FutureTask<Boolean> task = new FutureTask<>(check::getAsBoolean);
+    current = task;
+    running++;
+    timer = loop.after(timeout, this::timedOut);
+    executor.execute(
+        () -> {
+          task.run();
+          // The interrupt of a timeout must not reach the loop's tasks, which may run here next.
+          Thread.interrupted();
+          loop.execute(() -> returned(task));
+        });
+  }
+
+  private void returned(Future<Boolean> task) {
+    running--;
+    if (!task.equals(current)) {
+      return;
+    }
+    current = null;
+    timer.cancel();
+    boolean hasFailed = task.state() == Future.State.FAILED;
+    if (hasFailed) {
+      log.error("registry.health.failed instance={}", instance, task.exceptionNow());
+    }
+    record(!hasFailed && task.resultNow());
+  }
+
+  private void timedOut() {
+    log.warn("registry.health.timeout instance={} timeout={}", instance, timeout);
+    cancelCurrent();
+    record(false);
+  }
+
+  private void record(boolean isHealthy) {
+    consecutive = isHealthy == lastResult ? consecutive + 1 : 1;
+    lastResult = isHealthy;
+    if (consecutive == (isHealthy ? SUCCESSES : FAILURES)) {
+      listener.accept(isHealthy);
     }
     begin();
   }
 
+  private void cancelCurrent() {
+    if (current != null) {
+      current.cancel(true);
+      current = null;
+    }
+  }
+
+  /** Stops checking, and interrupts a check in progress. */
   void close() {
-    isClosed = true;
-    next.cancel();
+    timer.cancel();
+    cancelCurrent();
   }
 }

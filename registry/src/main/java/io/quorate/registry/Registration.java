@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An instance that others can find, until {@link #close}. Whatever happens to its key or to etcd,
- * it is published again as soon as possible.
+ * Keeps an instance discoverable until {@link #close}. If its key, its lease or etcd's data is
+ * lost, the instance is registered again automatically.
  *
- * <p><b>Threads.</b> All methods may be called by any thread; none waits for etcd.
+ * <p><b>Threads.</b> Thread-safe; only {@link #close} waits for etcd.
  */
 public final class Registration implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Registration.class);
@@ -33,12 +33,12 @@ public final class Registration implements AutoCloseable {
   private final Publication publication;
   private Optional<HealthCheck> health = Optional.empty();
 
-  /** What others shall see. */
+  /** The instance as clients should see it. */
   private final AtomicReference<Instance> wanted;
 
   private final Consumer<Registration> closed;
 
-  /** Makes the part that writes the key; it tells the events to the given consumer. */
+  /** Creates the publication that writes the key and reports its events to the consumer. */
   interface Publisher {
     Publication publish(Consumer<RegistrationEvent> events);
   }
@@ -59,7 +59,7 @@ public final class Registration implements AutoCloseable {
 
   private void tell(RegistrationEvent event) {
     listeners.forEach(each -> each.tell(event));
-    // After that: who waits for it and then adds a listener is told of later events only.
+    // Completed last, so that a listener added by a dependent action gets only later events.
     if (event instanceof RegistrationEvent.Published first) {
       published.complete(first.revision());
     }
@@ -70,14 +70,14 @@ public final class Registration implements AutoCloseable {
   }
 
   /**
-   * Completes when others can see the instance for the first time, with the revision; fails if it
-   * is closed before.
+   * Returns a future that completes with etcd's revision when the instance first becomes visible.
+   * It fails if the registration is closed before that.
    */
   public CompletableFuture<Long> published() {
     return results.of(published);
   }
 
-  /** Calls a listener for each event from now on, one after the other, in their order. */
+  /** Adds a listener for future events, which it receives one at a time and in order. */
   public void onEvent(Consumer<? super RegistrationEvent> listener) {
     listeners.add(new Listener(requireNonNull(listener, "listener")));
   }
@@ -85,14 +85,14 @@ public final class Registration implements AutoCloseable {
   private final class Listener {
     private final Consumer<? super RegistrationEvent> code;
 
-    /** Ends with the call for the latest event. */
+    /** Completes when the listener has handled the latest event. */
     private CompletableFuture<Void> calls = CompletableFuture.completedFuture(null);
 
     Listener(Consumer<? super RegistrationEvent> code) {
       this.code = code;
     }
 
-    /** Used on the loop. */
+    /** Called on the event loop. */
     void tell(RegistrationEvent event) {
       calls =
           calls.thenRunAsync(
@@ -108,10 +108,9 @@ public final class Registration implements AutoCloseable {
   }
 
   /**
-   * Changes what others see of the instance: its weight, metadata, status and the like.
+   * Updates the registered instance, for example its weight, metadata or status.
    *
-   * @param change must keep service and id; may be called more than once, if others make changes at
-   *     the same time
+   * @param change must not change service or id; may be called again after a concurrent update
    */
   public void update(UnaryOperator<Instance> change) {
     wanted.updateAndGet(
@@ -134,23 +133,37 @@ public final class Registration implements AutoCloseable {
   }
 
   /**
-   * Keeps the status in step with the health of the service: {@code STARTING} after three failures
-   * in a row, {@code SERVING} after two successes. An instance that is draining stays so.
-   *
-   * @param check may take long; an exception counts as a failure
+   * Starts a periodic health check with a timeout of 5 s; see {@link #checkHealth(Duration,
+   * Duration, BooleanSupplier)}.
    */
   public void checkHealth(Duration every, BooleanSupplier check) {
-    if (every.isNegative() || every.isZero()) {
-      throw new IllegalArgumentException("every: %s (expected: > 0)".formatted(every));
-    }
+    checkHealth(every, HealthCheck.DEFAULT_TIMEOUT, check);
+  }
+
+  /**
+   * Starts a periodic health check, which replaces any earlier one. The status becomes {@code
+   * STARTING} after three consecutive failures and {@code SERVING} after two consecutive successes.
+   * A draining instance stays draining.
+   *
+   * @param every the delay between the end of one check and the start of the next; positive
+   * @param timeout after which a check is interrupted and counts as a failure; positive. If it
+   *     ignores the interrupt, the next check runs beside it. While two checks are stuck, no more
+   *     are started, and each interval counts as a failure
+   * @param check returns whether the instance is healthy; an exception counts as a failure
+   */
+  public void checkHealth(Duration every, Duration timeout, BooleanSupplier check) {
+    Instance instance = wanted.get();
     HealthCheck next =
         new HealthCheck(
             loop,
             executor,
+            instance.service() + "/" + instance.id(),
             every,
+            timeout,
             check,
-            isWell -> {
-              Instance.Status status = isWell ? Instance.Status.SERVING : Instance.Status.STARTING;
+            isHealthy -> {
+              Instance.Status status =
+                  isHealthy ? Instance.Status.SERVING : Instance.Status.STARTING;
               update(now -> now.status() == Instance.Status.DRAINING ? now : now.status(status));
             });
     loop.execute(
@@ -161,7 +174,7 @@ public final class Registration implements AutoCloseable {
         });
   }
 
-  /** Removes the instance; the future completes when that is done or given up. */
+  /** Deregisters the instance; the future completes when that has succeeded or been abandoned. */
   public CompletableFuture<Void> end() {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     loop.execute(
@@ -172,14 +185,14 @@ public final class Registration implements AutoCloseable {
     return results.of(ended);
   }
 
-  /** On the loop. */
+  /** Called on the event loop. */
   CompletableFuture<Void> stop() {
     health.ifPresent(HealthCheck::close);
     published.completeExceptionally(new IllegalStateException("registration: closed"));
     return publication.close();
   }
 
-  /** Removes the instance, and waits until that is done or given up. */
+  /** Deregisters the instance like {@link #end}, and waits for the result. */
   @Override
   public void close() {
     end().join();

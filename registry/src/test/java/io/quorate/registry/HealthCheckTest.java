@@ -1,49 +1,160 @@
 package io.quorate.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.registry.internal.EventLoop;
 import io.quorate.testkit.sim.SimWorld;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+@Timeout(300)
 class HealthCheckTest {
+  private static final Duration EVERY = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
   private final SimWorld world = new SimWorld(1);
   private final EventLoop loop = new EventLoop(world.timers(), world.ticker(), 1);
-  private final List<Boolean> told = new ArrayList<>();
-  private boolean isWell = true;
+  private final List<Boolean> reported = new ArrayList<>();
 
-  private void pass(int checks, boolean areWell) {
-    isWell = areWell;
-    world.advance(Duration.ofSeconds(checks));
+  /** Checks that occupy a thread until the test runs them. */
+  private final Queue<Runnable> stuck = new ArrayDeque<>();
+
+  private boolean hangs;
+  private boolean isHealthy = true;
+
+  private HealthCheck begin(Executor executor, BooleanSupplier check) {
+    HealthCheck health =
+        new HealthCheck(loop, executor, "orders/1", EVERY, TIMEOUT, check, reported::add);
+    health.begin();
+    return health;
   }
 
-  /** The service may have been registered as one that is starting. */
+  private void begin() {
+    begin(
+        task -> {
+          if (hangs) {
+            stuck.add(task);
+          } else {
+            task.run();
+          }
+        },
+        () -> isHealthy);
+  }
+
+  private void pass(int seconds, boolean result) {
+    isHealthy = result;
+    world.advance(Duration.ofSeconds(seconds));
+  }
+
+  /** The instance may have been registered as STARTING. */
   @Test
-  void a_service_that_is_well_from_the_beginning_is_told_so() {
-    new HealthCheck(loop, Runnable::run, Duration.ofSeconds(1), () -> isWell, told::add).begin();
+  void a_service_that_is_healthy_from_the_start_is_reported_once() {
+    begin();
     pass(1, true);
-    assertThat(told).isEmpty();
+    assertThat(reported).isEmpty();
     pass(9, true);
-    assertThat(told).containsExactly(true);
+    assertThat(reported).containsExactly(true);
   }
 
   @Test
-  void three_failures_in_a_row_and_two_successes_count() {
-    HealthCheck check =
-        new HealthCheck(loop, Runnable::run, Duration.ofSeconds(1), () -> isWell, told::add);
-    check.begin();
+  void three_consecutive_failures_or_two_successes_change_the_status() {
+    begin();
     pass(2, false);
     pass(1, true);
     pass(2, false);
-    assertThat(told).doesNotContain(false);
+    assertThat(reported).doesNotContain(false);
     pass(1, false);
-    assertThat(told).endsWith(false);
+    assertThat(reported).endsWith(false);
     pass(1, true);
-    assertThat(told).endsWith(false);
+    assertThat(reported).endsWith(false);
     pass(1, true);
-    assertThat(told).endsWith(true);
+    assertThat(reported).endsWith(true);
+  }
+
+  @Test
+  void hanging_checks_fail_without_piling_up_and_their_late_results_are_ignored() {
+    hangs = true;
+    begin();
+    pass(12, true); // Two intervals and two timeouts.
+    assertThat(reported).isEmpty();
+    pass(1, true);
+    assertThat(reported).containsExactly(false);
+    pass(3_600, true);
+    assertThat(stuck).hasSize(2);
+
+    hangs = false;
+    stuck.forEach(Runnable::run);
+    assertThat(reported).containsExactly(false);
+    pass(2, true);
+    assertThat(reported).containsExactly(false, true);
+  }
+
+  @Test
+  void one_check_that_never_returns_does_not_stop_later_ones() {
+    hangs = true;
+    begin();
+    pass(1, true);
+    hangs = false;
+    pass(60, true);
+    assertThat(reported).containsExactly(true);
+  }
+
+  @ParameterizedTest(name = "closed: {0}")
+  @ValueSource(booleans = {false, true})
+  void a_timeout_or_close_interrupts_the_check(boolean isClosed) throws InterruptedException {
+    CountDownLatch started = new CountDownLatch(1);
+    CountDownLatch interrupted = new CountDownLatch(1);
+    HealthCheck health =
+        begin(
+            task -> Thread.ofVirtual().start(task),
+            () -> {
+              started.countDown();
+              try {
+                new CountDownLatch(1).await();
+              } catch (InterruptedException expected) {
+                interrupted.countDown();
+              }
+              return true;
+            });
+    world.advance(EVERY);
+    started.await();
+    assertThat(interrupted.getCount()).isOne();
+    if (isClosed) {
+      loop.execute(health::close);
+    } else {
+      world.advance(TIMEOUT);
+    }
+    interrupted.await();
+  }
+
+  @Test
+  void an_error_counts_as_a_failure() {
+    begin(
+        Runnable::run,
+        () -> {
+          throw new NoClassDefFoundError("Driver");
+        });
+    pass(3, true);
+    assertThat(reported).containsExactly(false);
+  }
+
+  @Test
+  void a_timeout_must_be_positive() {
+    assertThatThrownBy(
+            () ->
+                new HealthCheck(
+                    loop, Runnable::run, "a/1", EVERY, Duration.ZERO, () -> true, reported::add))
+        .hasMessage("timeout: PT0S (expected: > 0)");
   }
 }

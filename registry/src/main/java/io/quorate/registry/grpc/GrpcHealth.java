@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Asks a server whether it is well, by gRPC's health checking protocol:
+ * A health check that uses gRPC's health checking protocol:
  *
  * <pre>{@code
  * registration.checkHealth(Duration.ofSeconds(1), new GrpcHealth(channel, "", Duration.ofSeconds(1)));
@@ -24,8 +24,8 @@ public final class GrpcHealth implements BooleanSupplier {
   private static final int SERVING = 1;
 
   /**
-   * {@code grpc.health.v1.Health/Check}. Its messages have one field each, with the number and the
-   * type of those of the wrappers here: on the wire they are the same.
+   * {@code grpc.health.v1.Health/Check}. Its request and response have the same wire format as
+   * these wrapper types, which avoids a dependency on grpc-services.
    */
   private static final MethodDescriptor<StringValue, Int32Value> CHECK =
       MethodDescriptor.newBuilder(
@@ -40,11 +40,11 @@ public final class GrpcHealth implements BooleanSupplier {
   private final Duration timeout;
 
   /**
-   * A check.
+   * Creates a check.
    *
-   * @param channel to the server
-   * @param service as the server names it; empty for the server as a whole
-   * @param timeout after which it counts as not well
+   * @param channel a channel to the server
+   * @param service the name of a gRPC service, or empty for the server as a whole
+   * @param timeout the deadline of the call; the timeout of {@code checkHealth} applies as well
    */
   public GrpcHealth(Channel channel, String service, Duration timeout) {
     this.channel = channel;
@@ -62,7 +62,7 @@ public final class GrpcHealth implements BooleanSupplier {
               CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS),
               StringValue.of(service));
       return status.getValue() == SERVING;
-    } catch (StatusRuntimeException unwell) {
+    } catch (StatusRuntimeException unhealthy) {
       return false;
     }
   }
