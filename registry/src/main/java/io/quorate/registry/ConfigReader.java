@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * Makes one value of the entries of a configuration.
+ * Parses and validates the entries of a configuration, and returns them as one typed value.
  *
  * @param <T> the type of the value; immutable
  */
@@ -13,13 +13,14 @@ import java.util.Map;
 public interface ConfigReader<T> {
 
   /**
-   * Reads entries that belong together.
+   * Converts a consistent snapshot of the entries.
    *
-   * @throws Exception if they are not valid; says why. The value before stays in use
+   * @throws Exception if the entries are invalid. The view reports its message and keeps the last
+   *     valid value
    */
   T read(Map<String, String> entries) throws Exception;
 
-  /** Reads one entry, which must be there. */
+  /** Returns a reader that decodes one required entry. */
   static <T> ConfigReader<T> entry(String name, Codec<T> codec) {
     return entries -> {
       String text = entries.get(name);
@@ -28,5 +29,15 @@ public interface ConfigReader<T> {
       }
       return codec.decode(text.getBytes(StandardCharsets.UTF_8));
     };
+  }
+
+  /**
+   * Returns a reader for one required entry that holds a whole YAML or properties document.
+   *
+   * @param reader receives the flattened entries of that document
+   */
+  static <T> ConfigReader<T> document(String name, ConfigFormat format, ConfigReader<T> reader) {
+    ConfigReader<String> text = entry(name, Codec.string());
+    return entries -> reader.read(format.parse(text.read(entries), name));
   }
 }

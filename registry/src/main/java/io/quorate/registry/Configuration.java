@@ -1,23 +1,25 @@
 package io.quorate.registry;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.google.protobuf.ByteString;
-import io.quorate.core.tx.codec.Codec;
 import io.quorate.etcd.api.Compare;
-import io.quorate.etcd.api.DeleteRangeRequest;
 import io.quorate.etcd.api.KVGrpc;
 import io.quorate.etcd.api.KeyValue;
-import io.quorate.etcd.api.PutRequest;
 import io.quorate.etcd.api.RangeRequest;
-import io.quorate.etcd.api.RangeResponse;
+import io.quorate.etcd.api.RequestOp;
 import io.quorate.etcd.api.TxnRequest;
 import io.quorate.etcd.api.TxnResponse;
 import io.quorate.registry.internal.Conditions;
 import io.quorate.registry.internal.EtcdClient;
 import io.quorate.registry.internal.KeyMirror;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.TreeMap;
@@ -25,27 +27,41 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * Changes a configuration. Each change is one transaction, and a version that can be read and
- * restored later; the last {@value #VERSIONS_MAX} are kept.
+ * Reads and changes a named configuration. Every change is one etcd transaction, and creates a
+ * version that can be restored later. The last 50 versions are kept.
  *
- * <p><b>Threads.</b> All methods may be called by any thread; none waits for etcd.
+ * <p>Other programs, such as etcdctl, may write entries directly. The next change first records the
+ * state that they left as a version of its own, so that it can be restored too.
+ *
+ * <p>A configuration holds up to 3 MiB of names and values. One change, or one rollback, may affect
+ * any number of entries, but must fit into an etcd request of 1.5 MiB.
+ *
+ * <p><b>Threads.</b> Thread-safe; no method waits for etcd.
  */
 public final class Configuration {
-  private static final int VERSIONS_MAX = 50;
+  /** The maximum size of all names and values, below gRPC's default message limit of 4 MiB. */
+  static final int BYTES_MAX = 3 << 20;
 
-  /** etcd takes 128 operations in a transaction; two are for the versions. */
-  private static final int CHANGES_MAX = 126;
+  /** etcd's default request limit, less a reserve for the version's operations and the header. */
+  private static final int REQUEST_BYTES_MAX = (3 << 19) - (16 << 10);
 
-  /** The same for conditions, of which two are always there. */
-  private static final int UNCHANGED_MAX = 126;
+  /** etcd's default limit for the operations, and for the conditions, of a transaction. */
+  private static final int OPERATIONS_MAX = 128;
 
-  private static final Codec<StoredVersion> JSON = Codec.json(StoredVersion.class);
+  /** The operations that a transaction keeps free for {@link ConfigHistory#prepare}. */
+  private static final int VERSION_OPERATIONS = 8;
 
   /**
-   * A configuration as it was.
+   * The size of nested transactions. etcd's limit applies to the sum of the sizes along each path
+   * of the tree, so this allows more operations than fit into a request.
+   */
+  private static final int NESTED_OPERATIONS = 24;
+
+  /**
+   * A past state of a configuration.
    *
-   * @param number 1 for the first one
-   * @param at when it was written, by the clock of that machine
+   * @param number 1 for the first version
+   * @param at when the version was recorded, by the writer's clock
    */
   public record Version(long number, Instant at, Map<String, String> entries) {
     public Version {
@@ -53,15 +69,20 @@ public final class Configuration {
     }
   }
 
-  record StoredVersion(Instant at, Map<String, String> entries) {}
+  /**
+   * The configuration at one revision of etcd.
+   *
+   * @param latest the number of the latest version, or 0 if there is none
+   */
+  private record State(long revision, Map<String, String> entries, long latest) {}
 
   private final String name;
   private final RegistryMetrics metrics;
   private final Results results;
   private final EtcdClient client;
   private final InstantSource clock;
-  private final ByteString entries;
-  private final ByteString versions;
+  private final ByteString prefix;
+  private final ConfigHistory history;
 
   Configuration(
       String name,
@@ -76,203 +97,234 @@ public final class Configuration {
     this.results = results;
     this.client = client;
     this.clock = clock;
-    this.entries = entries;
-    this.versions = versions;
+    this.prefix = entries;
+    this.history = new ConfigHistory(client, versions);
   }
 
-  /** The present entries. */
+  /** Reads the current entries. */
   public CompletableFuture<Map<String, String>> entries() {
-    return results.ask(() -> present().thenApply(now -> Map.copyOf(now.entries)));
+    return results.ask(() -> read().thenApply(state -> Map.copyOf(state.entries)));
   }
 
-  /** The versions that are kept, the latest first. */
+  /** Reads the stored versions, newest first. A corrupt version is skipped and logged. */
   public CompletableFuture<List<Version>> history() {
-    return results.ask(this::readVersions);
-  }
-
-  private CompletableFuture<List<Version>> readVersions() {
-    CompletableFuture<RangeResponse> found =
-        client.call(
-            KVGrpc.getRangeMethod(),
-            RangeRequest.newBuilder()
-                .setKey(versions)
-                .setRangeEnd(KeyMirror.afterPrefix(versions))
-                .setSortOrder(RangeRequest.SortOrder.DESCEND)
-                .build());
-    return found.thenApply(all -> all.getKvsList().stream().map(this::version).toList());
-  }
-
-  private Version version(KeyValue stored) {
-    StoredVersion version = JSON.decode(stored.getValue().toByteArray());
-    return new Version(number(stored), version.at(), version.entries());
+    return results.ask(history::readAll);
   }
 
   /**
-   * Changes entries, all at once. If others change them at the same time, the change is made again
-   * to what they have written; deletions by other programs are noticed among the first {@value
-   * #UNCHANGED_MAX} entries.
+   * Changes entries atomically. After a concurrent change, the function is applied again to the new
+   * entries. A concurrent deletion by another program is detected among the first 126 entries, or
+   * the first 22 if more than 120 entries change; otherwise it takes effect as if it came later.
    *
-   * @param change gets the present entries, and returns those that there shall be; may be called
-   *     more than once
-   * @return the number of the new version, or the present one if nothing was changed
+   * @param change receives the current entries and returns all entries of the new version; may be
+   *     called more than once
+   * @return the number of the version that has those entries, which is the latest one if nothing
+   *     changed; fails with an {@link IllegalArgumentException} if the change is too large
    */
   public CompletableFuture<Long> change(UnaryOperator<Map<String, String>> change) {
     return metrics.traced("configure", name, () -> results.ask(() -> write(change)));
   }
 
-  /** Makes the entries of an earlier version valid again, as a new version. */
-  public CompletableFuture<Long> rollback(long number) {
-    return results.ask(
-        () ->
-            readVersions()
-                .thenCompose(
-                    all -> {
-                      Version wanted =
-                          all.stream()
-                              .filter(each -> each.number() == number)
-                              .findFirst()
-                              .orElseThrow(
-                                  () ->
-                                      new NoSuchElementException(
-                                          "version: %d (expected: one of %s)"
-                                              .formatted(
-                                                  number,
-                                                  all.stream().map(Version::number).toList())));
-                      return write(now -> wanted.entries());
-                    }));
-  }
-
-  private CompletableFuture<Long> write(UnaryOperator<Map<String, String>> change) {
-    return present()
-        .thenCompose(
-            now ->
-                results
-                    .from(() -> Map.copyOf(change.apply(new TreeMap<>(now.entries))))
-                    .thenCompose(after -> write(now, after, change)));
-  }
-
-  private CompletableFuture<Long> write(
-      Present now, Map<String, String> after, UnaryOperator<Map<String, String>> change) {
-    if (after.equals(now.entries)) {
-      return CompletableFuture.completedFuture(now.last);
+  /**
+   * Replaces all entries with those of a YAML or properties file, as one {@link #change}. The file
+   * is read by {@link ConfigFormat#read} on the calling thread.
+   *
+   * @throws IllegalArgumentException if the file is invalid, or has no entries: an empty file is
+   *     more likely a mistake than a request to delete everything
+   */
+  public CompletableFuture<Long> load(Path file) throws IOException {
+    Map<String, String> loaded = ConfigFormat.read(file);
+    if (loaded.isEmpty()) {
+      throw new IllegalArgumentException(file + ": no entries (expected: at least one)");
     }
-    CompletableFuture<TxnResponse> written =
-        client.call(KVGrpc.getTxnMethod(), transaction(now, after));
-    return written.thenCompose(
-        answer ->
-            answer.getSucceeded()
-                ? CompletableFuture.completedFuture(now.last + 1)
-                : write(change));
+    return change(current -> loaded);
   }
 
   /**
-   * What there is now.
+   * Restores the entries of an earlier version atomically, as a new version.
    *
-   * @param revision of etcd
-   * @param last the number of the latest version; 0 without one
+   * @return the number of the new version; fails with a {@link NoSuchElementException} if the
+   *     history does not contain the requested one
    */
-  private record Present(long revision, Map<String, String> entries, long last) {}
+  public CompletableFuture<Long> rollback(long number) {
+    return results.ask(
+        () ->
+            history
+                .read(number)
+                .thenCompose(
+                    found ->
+                        found.isPresent()
+                            ? write(current -> found.get().entries())
+                            : missing(number)));
+  }
 
-  /** Other programs may write entries without a version: so these are read too. */
-  private CompletableFuture<Present> present() {
+  private CompletableFuture<Long> missing(long number) {
+    return history
+        .numbers()
+        .thenApply(
+            all -> {
+              throw new NoSuchElementException(
+                  "version: %d (expected: one of %s)"
+                      .formatted(number, all.stream().filter(each -> each != number).toList()));
+            });
+  }
+
+  private CompletableFuture<State> read() {
     TxnRequest.Builder request = TxnRequest.newBuilder();
     request
         .addSuccessBuilder()
         .setRequestRange(
-            RangeRequest.newBuilder().setKey(entries).setRangeEnd(KeyMirror.afterPrefix(entries)));
-    request
-        .addSuccessBuilder()
-        .setRequestRange(
-            RangeRequest.newBuilder()
-                .setKey(versions)
-                .setRangeEnd(KeyMirror.afterPrefix(versions))
-                .setSortOrder(RangeRequest.SortOrder.DESCEND)
-                .setKeysOnly(true)
-                .setLimit(1));
-    CompletableFuture<TxnResponse> read = client.call(KVGrpc.getTxnMethod(), request.build());
-    return read.thenApply(
-        answer -> {
-          Map<String, String> found = new TreeMap<>();
-          for (KeyValue each : answer.getResponses(0).getResponseRange().getKvsList()) {
-            found.put(
-                each.getKey().substring(entries.size()).toStringUtf8(),
-                each.getValue().toStringUtf8());
-          }
-          List<KeyValue> last = answer.getResponses(1).getResponseRange().getKvsList();
-          return new Present(
-              answer.getHeader().getRevision(),
-              found,
-              last.isEmpty() ? 0 : number(last.getFirst()));
-        });
+            RangeRequest.newBuilder().setKey(prefix).setRangeEnd(KeyMirror.afterPrefix(prefix)));
+    request.addSuccessBuilder().setRequestRange(history.keys().setLimit(1));
+    return client.call(KVGrpc.getTxnMethod(), request.build()).thenApply(this::state);
   }
 
-  private long number(KeyValue version) {
-    return Long.parseLong(version.getKey().substring(versions.size()).toStringUtf8());
+  private State state(TxnResponse response) {
+    Map<String, String> entries = new TreeMap<>();
+    for (KeyValue each : response.getResponses(0).getResponseRange().getKvsList()) {
+      entries.put(
+          each.getKey().substring(prefix.size()).toStringUtf8(), each.getValue().toStringUtf8());
+    }
+    List<KeyValue> latest = response.getResponses(1).getResponseRange().getKvsList();
+    return new State(
+        response.getHeader().getRevision(),
+        entries,
+        latest.isEmpty() ? 0 : history.number(latest.getFirst()));
   }
 
-  private ByteString versionKey(long number) {
-    return versions.concat(ByteString.copyFromUtf8(String.format(Locale.ROOT, "%010d", number)));
+  private CompletableFuture<Long> write(UnaryOperator<Map<String, String>> change) {
+    return read()
+        .thenCompose(
+            state ->
+                results
+                    .from(() -> Map.copyOf(change.apply(new TreeMap<>(state.entries))))
+                    .thenCompose(wanted -> write(state, wanted, change)));
   }
 
-  /** Writes what differs, if nobody has written a version or an entry since. */
-  private TxnRequest transaction(Present now, Map<String, String> after) {
-    long number = now.last + 1;
-    Map<String, String> before = now.entries;
-    ByteString version = versionKey(number);
+  private CompletableFuture<Long> write(
+      State state, Map<String, String> wanted, UnaryOperator<Map<String, String>> change) {
+    // Built first, so that a change that is too large is rejected before anything is written.
+    TxnRequest update = transaction(state, wanted);
+    return isRecorded(state)
+        .thenCompose(
+            isRecorded -> {
+              long present = isRecorded ? state.latest : state.latest + 1;
+              long next = wanted.equals(state.entries) ? present : present + 1;
+              CompletableFuture<Boolean> recorded =
+                  isRecorded
+                      ? completedFuture(true)
+                      : commit(transaction(state, state.entries), present, state.entries);
+              return recorded
+                  .thenCompose(
+                      isDone ->
+                          isDone && next > present
+                              ? commit(update, next, wanted)
+                              : completedFuture(isDone))
+                  .thenCompose(isDone -> isDone ? completedFuture(next) : write(change));
+            });
+  }
+
+  /** Returns false if another program has changed entries since the latest version. */
+  private CompletableFuture<Boolean> isRecorded(State state) {
+    if (state.latest == 0) {
+      return completedFuture(state.entries.isEmpty());
+    }
+    return history
+        .read(state.latest)
+        .thenApply(found -> found.isPresent() && found.get().entries().equals(state.entries));
+  }
+
+  /** Runs the transaction together with its version; false if another writer came first. */
+  private CompletableFuture<Boolean> commit(
+      TxnRequest update, long number, Map<String, String> entries) {
+    return history
+        .prepare(
+            new Version(number, clock.instant(), entries),
+            REQUEST_BYTES_MAX - update.getSerializedSize())
+        .thenCompose(
+            version ->
+                client.call(
+                    KVGrpc.getTxnMethod(),
+                    update.toBuilder()
+                        .addCompare(history.isUnused(number))
+                        .addAllSuccess(version)
+                        .build()))
+        .thenApply(TxnResponse::getSucceeded);
+  }
+
+  /** Returns the transaction that writes the differences if the entries are still as they were. */
+  private TxnRequest transaction(State state, Map<String, String> wanted) {
+    List<RequestOp> operations = differences(state.entries, wanted);
+    boolean isFlat = operations.size() <= OPERATIONS_MAX - VERSION_OPERATIONS;
     TxnRequest.Builder request =
         TxnRequest.newBuilder()
-            .addCompare(Conditions.createdIn(version, 0))
+            .addAllSuccess(isFlat ? operations : nest(operations))
             .addCompare(
                 Compare.newBuilder()
-                    .setKey(entries)
-                    .setRangeEnd(KeyMirror.afterPrefix(entries))
+                    .setKey(prefix)
+                    .setRangeEnd(KeyMirror.afterPrefix(prefix))
                     .setTarget(Compare.CompareTarget.MOD)
                     .setResult(Compare.CompareResult.LESS)
-                    .setModRevision(now.revision + 1));
+                    .setModRevision(state.revision + 1));
+    // A deleted key has no revision to compare. Two conditions are taken by the range and version.
+    state.entries.keySet().stream()
+        .limit((isFlat ? OPERATIONS_MAX : NESTED_OPERATIONS) - 2)
+        .forEach(entry -> request.addCompare(Conditions.exists(key(entry))));
+    TxnRequest built = request.build();
+    requireSize("change", built.getSerializedSize(), REQUEST_BYTES_MAX);
+    // If other programs have exceeded the limit, a change that does not add to it is accepted.
+    requireSize("entries", bytes(wanted), Math.max(BYTES_MAX, bytes(state.entries)));
+    return built;
+  }
+
+  private List<RequestOp> differences(Map<String, String> before, Map<String, String> after) {
+    List<RequestOp> operations = new ArrayList<>();
     new TreeMap<>(after)
         .forEach(
-            (name, value) -> {
-              if (!value.equals(before.get(name))) {
-                request
-                    .addSuccessBuilder()
-                    .setRequestPut(
-                        PutRequest.newBuilder()
-                            .setKey(entries.concat(ByteString.copyFromUtf8(name)))
-                            .setValue(ByteString.copyFromUtf8(value)));
+            (entry, value) -> {
+              if (!value.equals(before.get(entry))) {
+                operations.add(ConfigHistory.put(key(entry), ByteString.copyFromUtf8(value)));
               }
             });
-    // What another program has deleted has no revision that could be compared.
-    before.keySet().stream()
-        .limit(UNCHANGED_MAX)
-        .map(name -> Conditions.exists(entries.concat(ByteString.copyFromUtf8(name))))
-        .forEach(request::addCompare);
-    for (String name : before.keySet()) {
-      if (!after.containsKey(name)) {
-        request
-            .addSuccessBuilder()
-            .setRequestDeleteRange(
-                DeleteRangeRequest.newBuilder()
-                    .setKey(entries.concat(ByteString.copyFromUtf8(name))));
+    for (String entry : before.keySet()) {
+      if (!after.containsKey(entry)) {
+        operations.add(ConfigHistory.delete(key(entry), ByteString.EMPTY));
       }
     }
-    if (request.getSuccessCount() > CHANGES_MAX) {
-      throw new IllegalArgumentException(
-          "entries: %d changed (expected: at most %d at once)"
-              .formatted(request.getSuccessCount(), CHANGES_MAX));
+    return operations;
+  }
+
+  /** Arranges operations as a tree of unconditional transactions, which etcd applies atomically. */
+  private static List<RequestOp> nest(List<RequestOp> operations) {
+    if (operations.size() <= NESTED_OPERATIONS) {
+      return operations;
     }
-    request
-        .addSuccessBuilder()
-        .setRequestPut(
-            PutRequest.newBuilder()
-                .setKey(version)
-                .setValue(
-                    ByteString.copyFrom(JSON.encode(new StoredVersion(clock.instant(), after)))));
-    request
-        .addSuccessBuilder()
-        .setRequestDeleteRange(
-            DeleteRangeRequest.newBuilder()
-                .setKey(versions)
-                .setRangeEnd(versionKey(Math.max(0, number - VERSIONS_MAX + 1))));
-    return request.build();
+    List<RequestOp> groups = new ArrayList<>();
+    for (int from = 0; from < operations.size(); from += NESTED_OPERATIONS) {
+      List<RequestOp> group =
+          operations.subList(from, Math.min(operations.size(), from + NESTED_OPERATIONS));
+      groups.add(
+          RequestOp.newBuilder()
+              .setRequestTxn(TxnRequest.newBuilder().addAllSuccess(group))
+              .build());
+    }
+    return nest(groups);
+  }
+
+  private ByteString key(String entry) {
+    return prefix.concat(ByteString.copyFromUtf8(entry));
+  }
+
+  private static long bytes(Map<String, String> entries) {
+    return entries.entrySet().stream()
+        .mapToLong(each -> (each.getKey() + each.getValue()).getBytes(UTF_8).length)
+        .sum();
+  }
+
+  private static void requireSize(String what, long bytes, long bytesMax) {
+    if (bytes > bytesMax) {
+      throw new IllegalArgumentException(
+          "%s: %d bytes (expected: at most %d)".formatted(what, bytes, bytesMax));
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.etcd.api.KeyValue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,17 +11,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Configurations, and those who change and follow them. */
+/** Changing and watching configurations. */
 @Timeout(120)
 @Execution(ExecutionMode.CONCURRENT)
 abstract class ConfigScenarios {
-  /** Of entries that have to fit each other. */
+  /** A value whose entries must be consistent with each other. */
   record Limits(int low, int high) {
     Limits {
       if (low > high) {
@@ -131,6 +135,110 @@ abstract class ConfigScenarios {
         .join();
     assertThat(found).containsExactly(Map.of("low", "1", "high", "9"), Map.of("low", "1"));
     assertThat(configuration.entries().join()).isEqualTo(Map.of("low", "3", "high", "9"));
+  }
+
+  private List<Map<String, String>> history(Configuration of) {
+    return of.history().join().stream().map(Configuration.Version::entries).toList();
+  }
+
+  @Test
+  void entries_from_other_programs_become_a_version_before_the_next_change() {
+    world.put("quorate/v1/config/limits/low", "0");
+    assertThat(set(1, 2)).isEqualTo(2);
+    world.put("quorate/v1/config/limits/high", "9");
+    assertThat(set(3, 4)).isEqualTo(4);
+    world.delete("quorate/v1/config/limits/low");
+    assertThat(configuration.rollback(3).join()).isEqualTo(6);
+    awaitValue(1, 9);
+    assertThat(history(configuration))
+        .containsExactly(
+            Map.of("low", "1", "high", "9"),
+            Map.of("high", "4"),
+            Map.of("low", "3", "high", "4"),
+            Map.of("low", "1", "high", "9"),
+            Map.of("low", "1", "high", "2"),
+            Map.of("low", "0"));
+  }
+
+  private static Map<String, String> numbered(int from, int to, String value) {
+    Map<String, String> entries = new TreeMap<>();
+    IntStream.range(from, to).forEach(i -> entries.put("entry." + i, value));
+    return entries;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {80, 81, 127, 384, 2_000})
+  void changes_and_rollbacks_of_many_entries_are_atomic(int count) {
+    Configuration many = registry.configuration("many");
+    Map<String, String> first = numbered(0, count, "a");
+    Map<String, String> second = numbered(count / 2, count + count / 2, "b");
+    List<Map<String, String>> states = new CopyOnWriteArrayList<>();
+    registry.config("many", entries -> states.add(Map.copyOf(entries)));
+    world.await(() -> assertThat(states).hasSize(1));
+
+    assertThat(many.change(now -> first).join()).isEqualTo(1);
+    assertThat(many.change(now -> second).join()).isEqualTo(2);
+    assertThat(many.entries().join()).isEqualTo(second);
+    assertThat(many.rollback(1).join()).isEqualTo(3);
+
+    world.await(() -> assertThat(states.getLast()).isEqualTo(first));
+    assertThat(states).isSubsetOf(List.of(Map.of(), first, second));
+    assertThat(world.all("quorate/v1/config/many/entry.").stream().map(KeyValue::getModRevision))
+        .containsOnly(world.all("quorate/v1/config-versions/many/").getLast().getModRevision());
+  }
+
+  @Test
+  void large_entries_can_be_written_and_restored() {
+    Configuration large = registry.configuration("large");
+    // The quotes double in size in the version's JSON.
+    Map<String, String> first = Map.of("a", "\"你".repeat(350_000));
+    Map<String, String> second = Map.of("a", "x".repeat(900_000));
+    large.change(now -> first).join();
+    large.change(now -> second).join();
+    assertThat(large.rollback(1).join()).isEqualTo(3);
+    assertThat(large.entries().join().equals(first)).isTrue();
+    assertThat(history(large).equals(List.of(first, second, first))).isTrue();
+  }
+
+  @Test
+  void the_parts_of_abandoned_and_expired_versions_are_deleted() {
+    String parts = "quorate/v1/config-versions/limits:parts/";
+    world.put(parts + "0000000001/0/0000000000", "left by a crash");
+    world.put(parts + "0000000001/z/0000000000", "left by a crash");
+    configuration.change(now -> Map.of("a", "x".repeat(900_000))).join();
+    assertThat(world.all(parts).size()).isOne();
+    for (int i = 1; i < 50; i++) {
+      set(i, 100);
+    }
+    assertThat(world.all(parts).size()).isOne();
+    set(50, 100);
+    assertThat(world.all(parts).size()).isZero();
+  }
+
+  @Test
+  void a_change_that_is_too_large_writes_nothing() {
+    world.put("quorate/v1/config/limits/low", "0");
+    assertThat(configuration.change(now -> Map.of("a", "x".repeat(1_600_000))))
+        .failsWithin(Duration.ofMinutes(1))
+        .withThrowableThat()
+        .havingCause()
+        .isInstanceOf(IllegalArgumentException.class)
+        .withMessageMatching("change: \\d+ bytes \\(expected: at most 1556480\\)");
+    assertThat(history(configuration)).isEmpty();
+  }
+
+  @Test
+  void stored_versions_keep_their_format_and_a_corrupt_one_is_skipped() {
+    String versions = "quorate/v1/config-versions/limits/";
+    String entries = "\"entries\":{\"high\":\"2\",\"low\":\"1\"}}";
+    world.put(versions + "0000000001", "{\"at\":\"2026-01-01T00:00:00Z\"," + entries);
+    world.put(versions + "0000000002", "corrupt");
+    assertThat(history(configuration)).containsExactly(Map.of("low", "1", "high", "2"));
+    configuration.rollback(1).join();
+    awaitValue(1, 2);
+    assertThat(world.all(versions).getLast().getValue().toStringUtf8())
+        .startsWith("{\"at\":\"")
+        .endsWith(entries);
   }
 
   @Test

@@ -29,9 +29,9 @@ record Invocation(List<String> words, boolean isJson, EtcdAddress etcd, Registry
           "--namespace", "");
 
   /**
-   * Reads them.
+   * Parses the arguments.
    *
-   * @throws IllegalArgumentException if they are wrong
+   * @throws IllegalArgumentException if they are invalid
    */
   static Invocation parse(String[] arguments, Map<String, String> environment) {
     Map<String, String> options = new HashMap<>();
@@ -59,7 +59,7 @@ record Invocation(List<String> words, boolean isJson, EtcdAddress etcd, Registry
     boolean isTls = options.containsKey("--cacert") || options.containsKey("--cert");
     String[] members = options.getOrDefault("--etcd", "http://127.0.0.1:2379").split(",", -1);
     for (int i = 0; i < members.length; i++) {
-      // etcdctl takes them without a scheme.
+      // etcdctl also accepts endpoints without a scheme.
       if (!members[i].contains("://")) {
         members[i] = (isTls ? "https://" : "http://") + members[i];
       }

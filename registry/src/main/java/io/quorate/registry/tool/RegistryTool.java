@@ -11,7 +11,10 @@ import io.quorate.registry.Instance;
 import io.quorate.registry.Registry;
 import io.quorate.registry.ServiceSnapshot;
 import io.quorate.registry.ServiceView;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,13 +26,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 
 /**
- * Shows and changes what is in a registry. See {@code quorate registry --help}.
+ * The command that inspects and changes a registry. See {@code quorate registry --help}.
  *
  * @hidden
  */
 @Internal
 public final class RegistryTool {
-  private static final int PATIENCE_SECONDS = 10;
+  private static final int TIMEOUT_SECONDS = 10;
   private static final Codec<Listed> LISTED = Codec.json(Listed.class);
   private static final Codec<ServiceJson> SERVICE = Codec.json(ServiceJson.class);
   private static final Codec<EntriesJson> ENTRIES = Codec.json(EntriesJson.class);
@@ -74,20 +77,22 @@ public final class RegistryTool {
     }
   }
 
-  /** What an operator can do something about. */
+  /** Describes a failure in terms that an operator can act on. */
   static String why(Exception failed) {
     Throwable cause = failed.getCause() == null ? failed : failed.getCause();
-    boolean isAway =
-        failed instanceof TimeoutException
-            || Status.fromThrowable(cause).getCode() == Status.Code.UNAVAILABLE;
-    return isAway
-        ? "etcd does not answer (expected: its address in --etcd or ETCDCTL_ENDPOINTS)"
-        : String.valueOf(cause.getMessage());
+    Status status = Status.fromThrowable(cause);
+    if (!(failed instanceof TimeoutException) && status.getCode() != Status.Code.UNAVAILABLE) {
+      return String.valueOf(cause.getMessage());
+    }
+    String reason =
+        status.getCause() == null ? status.getDescription() : status.getCause().getMessage();
+    return "etcd is unavailable%s (expected: its address in --etcd or ETCDCTL_ENDPOINTS)"
+        .formatted(reason == null ? "" : ": " + reason);
   }
 
   private static <T> T await(CompletableFuture<T> answer)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   void run(List<String> words) throws InterruptedException, ExecutionException, TimeoutException {
@@ -100,6 +105,7 @@ public final class RegistryTool {
       case "drain 3" -> await(registry.drain(word.apply(1), word.apply(2)));
       case "undrain 3" -> await(registry.undrain(word.apply(1), word.apply(2)));
       case "config get 3" -> get(word.apply(2));
+      case "config load 4" -> load(word.apply(2), Path.of(word.apply(3)));
       case "config history 3" -> history(word.apply(2));
       case "config rollback 4" ->
           version(await(registry.configuration(word.apply(2)).rollback(number(word.apply(3)))));
@@ -138,14 +144,15 @@ public final class RegistryTool {
     }
   }
 
-  /** Views wait for etcd as long as it takes; a person wants to know why. */
-  private void requireAnswer() throws InterruptedException, ExecutionException, TimeoutException {
+  /** Fails early with the reason, because a view would wait for etcd indefinitely. */
+  private void requireConnection()
+      throws InterruptedException, ExecutionException, TimeoutException {
     var unused = await(registry.services());
   }
 
   private void show(String service)
       throws InterruptedException, ExecutionException, TimeoutException {
-    requireAnswer();
+    requireConnection();
     try (ServiceView view = registry.view(service)) {
       print(await(view.first()));
     }
@@ -169,10 +176,10 @@ public final class RegistryTool {
     }
   }
 
-  /** Prints the instances after each change, until the process is ended. */
+  /** Prints the instances after each change, until the process is stopped. */
   private void watch(String service)
       throws InterruptedException, ExecutionException, TimeoutException {
-    requireAnswer();
+    requireConnection();
     ServiceView view = registry.view(service);
     view.onChange(
         snapshot -> {
@@ -213,6 +220,17 @@ public final class RegistryTool {
                       next.putAll(wanted);
                       return next;
                     })));
+  }
+
+  private void load(String name, Path file)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    try {
+      version(await(registry.configuration(name).load(file)));
+    } catch (IOException unreadable) {
+      String why = Files.notExists(file) ? "no such file" : unreadable.toString();
+      throw new IllegalArgumentException(
+          "%s: %s (expected: a readable file)".formatted(file, why), unreadable);
+    }
   }
 
   private void version(long number) {

@@ -12,6 +12,8 @@ import io.quorate.registry.Registry;
 import io.quorate.registry.RegistryConfig;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 class RegistryToolTest {
@@ -75,9 +78,26 @@ class RegistryToolTest {
   }
 
   @Test
-  void an_etcd_that_is_away_is_named_as_such() {
-    assertThat(RegistryTool.why(new ExecutionException(Status.UNAVAILABLE.asException())))
-        .startsWith("etcd does not answer (expected: ");
+  void a_file_replaces_a_configuration(@TempDir Path directory) throws Exception {
+    Path yaml = Files.writeString(directory.resolve("a.yaml"), "pool:\n  size: 10\n");
+    Path properties = Files.writeString(directory.resolve("a.properties"), "pool.size=10\n");
+    Path empty = Files.writeString(directory.resolve("empty.yaml"), "# nothing\n");
+    run(false, "config", "put", "db", "old=1");
+
+    assertThat(run(false, "config", "load", "db", yaml.toString())).isEqualTo("version 2");
+    assertThat(run(false, "config", "load", "db", properties.toString())).isEqualTo("version 2");
+    assertThatThrownBy(() -> run(false, "config", "load", "db", empty.toString()))
+        .hasMessageEndingWith("empty.yaml: no entries (expected: at least one)");
+    assertThatThrownBy(() -> run(false, "config", "load", "db", directory + "/b.yaml"))
+        .hasMessageEndingWith("b.yaml: no such file (expected: a readable file)");
+    assertThat(run(false, "config", "get", "db")).isEqualTo("pool.size=10");
+  }
+
+  @Test
+  void an_unavailable_etcd_is_reported_with_the_reason() {
+    Status refused = Status.UNAVAILABLE.withDescription("Connection refused");
+    assertThat(RegistryTool.why(new ExecutionException(refused.asException())))
+        .startsWith("etcd is unavailable: Connection refused (expected: ");
     assertThat(RegistryTool.why(new ExecutionException(new NoSuchElementException("instance: x"))))
         .isEqualTo("instance: x");
   }

@@ -1,0 +1,128 @@
+package io.quorate.registry;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The file formats from which the entries of a {@link Configuration} can be loaded. */
+public enum ConfigFormat {
+  /**
+   * One YAML document with a mapping at the top. Nested keys are flattened as in Spring Boot, to
+   * {@code db.pool.size} and {@code hosts[0]}. Scalars keep their text, so {@code no}, {@code 010}
+   * and {@code 1.10} are not converted; null and empty collections become the empty string.
+   * Anchors, aliases and merge keys are resolved.
+   */
+  YAML,
+
+  /** The format of {@link Properties#load(java.io.Reader)}. */
+  PROPERTIES;
+
+  private static final Logger log = LoggerFactory.getLogger(ConfigFormat.class);
+  private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+  /** Spring Boot's separator between profiles, whose values would overwrite each other here. */
+  private static final Pattern DOCUMENT_SEPARATOR = Pattern.compile("(?m)^[#!]---[ \t]*$");
+
+  /**
+   * Reads a file whose name ends in {@code .yaml}, {@code .yml} or {@code .properties}. It must be
+   * UTF-8, or UTF-16 with a byte order mark. A properties file that is not valid UTF-8 is read as
+   * ISO-8859-1, like a resource bundle, with a warning in the log.
+   *
+   * @return the entries, sorted by name; unmodifiable
+   * @throws IllegalArgumentException if the name, size, encoding or content is invalid
+   */
+  public static Map<String, String> read(Path file) throws IOException {
+    ConfigFormat format = of(file);
+    byte[] bytes;
+    try (InputStream in = Files.newInputStream(file)) {
+      bytes = in.readNBytes(Configuration.BYTES_MAX + 1);
+    }
+    if (bytes.length > Configuration.BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "%s: too large (expected: at most %d bytes)".formatted(file, Configuration.BYTES_MAX));
+    }
+    return format.parse(format.decode(bytes, file), file.toString());
+  }
+
+  private static ConfigFormat of(Path file) {
+    String name = file.toString().toLowerCase(Locale.ROOT);
+    return switch (name.substring(name.lastIndexOf('.') + 1)) {
+      case "yaml", "yml" -> YAML;
+      case "properties" -> PROPERTIES;
+      default ->
+          throw new IllegalArgumentException(
+              file + ": unknown format (expected: .yaml, .yml or .properties)");
+    };
+  }
+
+  private String decode(byte[] bytes, Path file) {
+    int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+    Charset charset = mark == 0xFEFF || mark == 0xFFFE ? UTF_16 : UTF_8;
+    try {
+      return charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    } catch (CharacterCodingException e) {
+      if (this == PROPERTIES && charset.equals(UTF_8) && mark != 0xEFBB) {
+        log.warn("registry.config.not-utf-8 file={} readAs=ISO-8859-1", file);
+        return new String(bytes, ISO_8859_1);
+      }
+      throw new IllegalArgumentException(
+          "%s: not valid %s (expected: a file saved as UTF-8)".formatted(file, charset), e);
+    }
+  }
+
+  /**
+   * Parses a document, for example a resource on the class path.
+   *
+   * @return the entries, sorted by name; unmodifiable
+   * @throws IllegalArgumentException if the document is invalid
+   */
+  public Map<String, String> parse(String text) {
+    return parse(text, name().toLowerCase(Locale.ROOT));
+  }
+
+  /** Parses a document, and names its source in error messages. */
+  Map<String, String> parse(String text, String source) {
+    if (text.indexOf(0) >= 0) {
+      throw new IllegalArgumentException(
+          source + ": contains NUL characters (expected: text saved as UTF-8)");
+    }
+    String content = text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+    return Collections.unmodifiableMap(
+        this == YAML ? YamlEntries.parse(content, source) : parseProperties(content, source));
+  }
+
+  private static Map<String, String> parseProperties(String text, String source) {
+    if (DOCUMENT_SEPARATOR.matcher(text).find()) {
+      throw new IllegalArgumentException(
+          source + ": several documents, separated by #--- (expected: one)");
+    }
+    Properties properties = new Properties();
+    try {
+      properties.load(new StringReader(text));
+    } catch (IOException | IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "%s: %s (expected: a literal backslash written as two)".formatted(source, e.getMessage()),
+          e);
+    }
+    Map<String, String> entries = new TreeMap<>();
+    properties.forEach((name, value) -> entries.put((String) name, (String) value));
+    return entries;
+  }
+}

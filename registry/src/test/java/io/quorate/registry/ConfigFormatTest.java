@@ -1,0 +1,172 @@
+package io.quorate.registry;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(300)
+class ConfigFormatTest {
+  @TempDir Path directory;
+
+  private Map<String, String> read(String name, String text, Charset charset) throws IOException {
+    return ConfigFormat.read(Files.write(directory.resolve(name), text.getBytes(charset)));
+  }
+
+  @Test
+  void yaml_is_flattened_like_spring_properties() {
+    assertThat(
+            ConfigFormat.YAML.parse(
+                """
+                ---
+                db:
+                  pool: {size: 10}
+                  hosts:
+                    - a
+                    - name: b
+                  "[x.y]": z
+                nothing:
+                tilde: ~
+                quoted: "null"
+                none: []
+                text: |
+                  one
+                  two
+                ---
+                """))
+        .isEqualTo(
+            Map.of(
+                "db.pool.size", "10",
+                "db.hosts[0]", "a",
+                "db.hosts[1].name", "b",
+                "db[x.y]", "z",
+                "nothing", "",
+                "tilde", "",
+                "quoted", "null",
+                "none", "",
+                "text", "one\ntwo\n"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"no", "010", "1.10", "1e3", "12:30", "2024-01-02", "${HOME}", "😀"})
+  void yaml_scalars_keep_their_text(String value) {
+    assertThat(ConfigFormat.YAML.parse("a: " + value)).isEqualTo(Map.of("a", value));
+  }
+
+  @Test
+  void own_keys_override_merged_ones() {
+    assertThat(
+            ConfigFormat.YAML.parse(
+                """
+                a: &a {x: 1, y: 1}
+                b: &b {y: 2, z: 2}
+                c:
+                  x: 3
+                  <<: [*a, *b]
+                """))
+        .containsAllEntriesOf(Map.of("c.x", "3", "c.y", "1", "c.z", "2"))
+        .hasSize(7);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a: 1;a: 2           | yaml:2: a: defined twice
+          a.b: 1;a: {b: 2}    | yaml:2: a.b: defined twice
+          a: 1;---;a: 2       | yaml:3: a second document
+          - a                 | yaml:1: not a mapping
+          a=1                 | yaml:1: not a mapping
+          a:;\tb: 1           | yaml:2:
+          a:;\u00A0\u00A0b: 1 | yaml:2: a no-break space
+          a: !include b.yaml  | yaml:1: a: the tag !include
+          a: &a {b: *a}       | yaml:1: recursive
+          a: &a {<<: *a}      | yaml:1: recursive
+          a: {<<: 1}          | yaml:1: <<: not a mapping
+          a: {{name}}         | yaml:1: a collection as a key
+          """)
+  void invalid_yaml_is_rejected_with_its_line(String lines, String message) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ConfigFormat.YAML.parse(lines.replace(';', '\n')))
+        .withMessageStartingWith(message);
+  }
+
+  @Test
+  void aliases_and_nesting_are_bounded() {
+    StringBuilder doubling = new StringBuilder("a0: &a0 [x, x]\n");
+    for (int i = 1; i < 50; i++) {
+      doubling.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
+    }
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ConfigFormat.YAML.parse(doubling.toString()))
+        .withMessageContaining("too large");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ConfigFormat.YAML.parse("a:\n" + "- ".repeat(50_000) + "x"))
+        .withMessageContaining("nested too deeply");
+  }
+
+  @Test
+  void properties_follow_the_jdk() {
+    assertThat(ConfigFormat.PROPERTIES.parse("# note\na = 1\nb: x\\\n  y\nc \\u4f60\nd\na=2"))
+        .isEqualTo(Map.of("a", "2", "b", "xy", "c", "你", "d", ""));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ConfigFormat.PROPERTIES.parse("home=C:\\users"))
+        .withMessageContaining("backslash");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ConfigFormat.PROPERTIES.parse("a=1\r\n#---\r\na=2"))
+        .withMessageContaining("several documents");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void files_may_have_a_byte_order_mark_and_windows_line_ends(String charset) throws IOException {
+    for (String name : new String[] {"a.yaml", "a.YML", "a.properties"}) {
+      assertThat(read(name, "\uFEFFa: 你好\r\nb: 2\r\n", Charset.forName(charset)))
+          .isEqualTo(Map.of("a", "你好", "b", "2"));
+    }
+  }
+
+  @Test
+  void only_properties_may_be_latin_1() throws IOException {
+    assertThat(read("a.properties", "a: café", ISO_8859_1)).isEqualTo(Map.of("a", "café"));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read("a.yaml", "a: café", ISO_8859_1))
+        .withMessageEndingWith("a.yaml: not valid UTF-8 (expected: a file saved as UTF-8)");
+  }
+
+  @Test
+  void other_files_are_rejected() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read("a.properties", "a=1", UTF_16LE))
+        .withMessageContaining("NUL");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read("a.toml", "a=1", ISO_8859_1))
+        .withMessageContaining("unknown format");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read("a.yaml", "#".repeat(Configuration.BYTES_MAX + 1), ISO_8859_1))
+        .withMessageContaining("too large");
+  }
+
+  @Test
+  void one_entry_can_hold_a_document() throws Exception {
+    ConfigReader<String> reader =
+        ConfigReader.document("app.yaml", ConfigFormat.YAML, entries -> entries.get("db.url"));
+    assertThat(reader.read(Map.of("app.yaml", "db:\n  url: here"))).isEqualTo("here");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> reader.read(Map.of("app.yaml", "db")))
+        .withMessageStartingWith("app.yaml:1: ");
+  }
+}
