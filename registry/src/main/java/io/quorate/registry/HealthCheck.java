@@ -47,7 +47,10 @@ final class HealthCheck {
   /** The checks that occupy a thread, including those that have timed out. */
   private int running;
 
-  /** The check whose result is awaited. */
+  /** The number of checks that were started. */
+  private long started;
+
+  /** The latest check, while its result is awaited. */
   private @Nullable Future<Boolean> current;
 
   /** The timeout of the current check, or the start of the next one. */
@@ -97,19 +100,20 @@ final class HealthCheck {
     FutureTask<Boolean> task = new FutureTask<>(check::getAsBoolean);
     current = task;
     running++;
+    long number = ++started;
     timer = loop.after(timeout, this::timedOut);
     executor.execute(
         () -> {
           task.run();
           // The interrupt of a timeout must not reach the loop's tasks, which may run here next.
           Thread.interrupted();
-          loop.execute(() -> returned(task));
+          loop.execute(() -> returned(task, number));
         });
   }
 
-  private void returned(Future<Boolean> task) {
+  private void returned(Future<Boolean> task, long number) {
     running--;
-    if (!task.equals(current)) {
+    if (current == null || number != started) {
       return;
     }
     current = null;

@@ -163,7 +163,8 @@ class ConfigFormatTest {
   @Test
   void one_entry_can_hold_a_document() throws Exception {
     ConfigReader<String> reader =
-        ConfigReader.document("app.yaml", ConfigFormat.YAML, entries -> entries.get("db.url"));
+        ConfigReader.document(
+            "app.yaml", ConfigFormat.YAML, entries -> entries.getOrDefault("db.url", ""));
     assertThat(reader.read(Map.of("app.yaml", "db:\n  url: here"))).isEqualTo("here");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> reader.read(Map.of("app.yaml", "db")))
