@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * <p>A version is a JSON document under {@code NAME/NUMBER}, written in the same transaction as the
  * change. If both do not fit into one request, the document is first written in parts under {@code
  * NAME:parts/NUMBER/ID/INDEX}, and the transaction stores only a reference to them. Parts of
- * attempts that lost a race or crashed are deleted when that number is committed.
+ * attempts that lost a race or crashed are deleted when a version in parts is committed or expires.
+ * Other changes do not touch those keys, so their etcd user needs no permission for them.
  */
 final class ConfigHistory {
   static final int VERSIONS_MAX = 50;
@@ -191,7 +192,8 @@ final class ConfigHistory {
     ByteString own = partsOf(number, id);
     ByteString value = document;
     CompletableFuture<?> written = completedFuture(null);
-    if (document.size() > inlineBytesMax) {
+    boolean isInParts = document.size() > inlineBytesMax;
+    if (isInParts) {
       int count = Math.ceilDiv(document.size(), PART_BYTES);
       value = ByteString.copyFrom(REFERENCE.encode(new Reference(id, count)));
       for (int index = 0; index < count; index++) {
@@ -206,15 +208,36 @@ final class ConfigHistory {
         written = written.thenCompose(previous -> client.call(KVGrpc.getTxnMethod(), request));
       }
     }
+    RequestOp put = put(key(versions, number), value);
+    return written
+        .thenCompose(done -> isInParts ? completedFuture(true) : hasParts(number - VERSIONS_MAX))
+        .thenApply(cleansParts -> commit(number, put, own, cleansParts));
+  }
+
+  private CompletableFuture<Boolean> hasParts(long number) {
+    if (number < 1) {
+      return completedFuture(false);
+    }
+    return get(key(versions, number))
+        .thenApply(
+            value ->
+                value
+                    .flatMap(json -> decode(REFERENCE, number, json))
+                    .filter(reference -> reference.parts() != null)
+                    .isPresent());
+  }
+
+  private List<RequestOp> commit(long number, RequestOp put, ByteString own, boolean cleansParts) {
     long oldest = Math.max(0, number - VERSIONS_MAX + 1);
-    List<RequestOp> commit =
-        List.of(
-            put(key(versions, number), value),
-            delete(versions, key(versions, oldest)),
-            delete(parts, key(parts, oldest)),
-            delete(key(parts, number), own),
-            delete(KeyMirror.afterPrefix(own), key(parts, number + 1)));
-    return written.thenApply(done -> commit);
+    List<RequestOp> operations = new ArrayList<>();
+    operations.add(put);
+    operations.add(delete(versions, key(versions, oldest)));
+    if (cleansParts) {
+      operations.add(delete(parts, key(parts, oldest)));
+      operations.add(delete(key(parts, number), own));
+      operations.add(delete(KeyMirror.afterPrefix(own), key(parts, number + 1)));
+    }
+    return operations;
   }
 
   static RequestOp put(ByteString key, ByteString value) {

@@ -215,6 +215,15 @@ abstract class ConfigScenarios {
     assertThat(world.all(parts).size()).isZero();
   }
 
+  /** The writer's etcd user may have permissions for the entries and versions only. */
+  @Test
+  void a_small_change_does_not_touch_the_keys_of_parts() {
+    String parts = "quorate/v1/config-versions/limits:parts/";
+    world.put(parts + "0000000001/0/0000000000", "not to be deleted");
+    set(1, 2);
+    assertThat(world.all(parts)).hasSize(1);
+  }
+
   @Test
   void a_change_that_is_too_large_writes_nothing() {
     world.put("quorate/v1/config/limits/low", "0");
