@@ -88,7 +88,8 @@ final class ClassRules {
             to.getPackageName().matches("io\\.quorate\\..*\\binternal\\b.*")
                 && !to.getName()
                     .matches(
-                        "io\\.quorate\\.core\\.internal\\.(Internal|DetachedThreads|(cli|tx)\\..*)")
+                        "io\\.quorate\\.core\\.internal\\."
+                            + "(Internal|DetachedThreads|Minimum|ClassPath|(cli|tx)\\..*)")
                 && !module(from).equals(module(to)),
         "internal to another module");
   }

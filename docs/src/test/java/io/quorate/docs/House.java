@@ -78,7 +78,15 @@ final class House {
           Map.entry("io.quorate.etcd.junit", union(JDK_AND_FACADES, "org.junit.")),
           Map.entry(
               "io.quorate.etcdsim", union(JDK_AND_FACADES, "io.grpc.", "com.google.", "io.etcd.")),
-          Map.entry("io.quorate.registry", union(JDK_AND_FACADES, "io.grpc.", "com.google.")),
+          Map.entry(
+              "io.quorate.registry",
+              union(
+                  JDK_AND_FACADES,
+                  "io.grpc.",
+                  "com.google.",
+                  "io.etcd.",
+                  "io.netty.",
+                  "org.snakeyaml.")),
           Map.entry("io.quorate.registrysoak", union(JDK_AND_FACADES, "io.grpc.", "com.google.")),
           Map.entry(
               "io.quorate.registry.spring",

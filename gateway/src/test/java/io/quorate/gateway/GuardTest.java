@@ -29,6 +29,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.HexFormat;
@@ -274,12 +275,16 @@ class GuardTest {
   @Test
   void each_caller_has_a_limit() throws Exception {
     try (Gateway gateway = Shop.start(write(keys("store", "press"), "limit: 2/h"))) {
+      long begun = System.nanoTime();
       for (int call = 0; call < 2; call++) {
         assertThat(get(gateway, "X-Api-Key", "secret of store").statusCode()).isEqualTo(200);
       }
       HttpResponse<String> more = get(gateway, "X-Api-Key", "secret of store");
       assertThat(more.statusCode()).isEqualTo(429);
-      assertThat(more.headers().firstValue("retry-after")).hasValue("1800");
+      // Half an hour after the first call, less the time that has passed since.
+      long passed = Duration.ofNanos(System.nanoTime() - begun).toSeconds();
+      assertThat(more.headers().firstValueAsLong("retry-after").orElseThrow())
+          .isBetween(1800 - passed, 1800L);
       assertThat(get(gateway, "X-Api-Key", "secret of press").statusCode()).isEqualTo(200);
 
       // A change of something else does not give new calls.

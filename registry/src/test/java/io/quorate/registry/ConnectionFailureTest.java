@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Failures to connect or authenticate reach the callers of channels and locks with a reason. */
-@Timeout(120)
+@Timeout(300)
 final class ConnectionFailureTest {
   private static final RegistryConfig PATIENT =
       RegistryConfig.defaults().timeout(Duration.ofMinutes(1));

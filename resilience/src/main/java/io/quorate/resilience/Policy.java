@@ -9,6 +9,7 @@ import io.github.resilience4j.retry.RetryRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.opentelemetry.api.OpenTelemetry;
+import io.quorate.core.internal.Minimum;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
 import java.time.Duration;
@@ -92,6 +93,7 @@ public final class Policy {
 
   private static Policy create(
       String name, PolicyConfig config, @Nullable CircuitBreaker breaker, @Nullable Retry retry) {
+    Minimum.require(Policy.class, Minimum.RESILIENCE4J, Minimum.GRPC, Minimum.OPENTELEMETRY);
     Environment environment =
         new Environment(
             requireNonNull(name, "name"),

@@ -27,9 +27,4 @@ public record Rate(int calls, Duration period) {
     return new Rate(
         Integer.parseInt(parts.group(1)), requireNonNull(PERIODS.get(parts.group(2)), "period"));
   }
-
-  /** When a caller that has used up its calls gets the next one. */
-  Duration pause() {
-    return period.dividedBy(calls);
-  }
 }
