@@ -32,12 +32,10 @@ public final class ConfigView<T> implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ConfigView.class);
 
   private final EventLoop loop;
-  private final InstantSource clock;
   private final String name;
-  private final ByteString prefix;
+  private final int prefixBytes;
   private final ConfigReader<T> reader;
   private final KeyMirror mirror;
-  private final @Nullable CacheFile<SavedConfig> file;
   private final Executor executor;
   private final Listeners<ConfigSnapshot<T>> listeners;
   private final Results results;
@@ -46,6 +44,11 @@ public final class ConfigView<T> implements AutoCloseable {
   private volatile ConfigSnapshot<T> current =
       new ConfigSnapshot<>(Optional.empty(), 0, Optional.empty());
   private volatile Freshness freshness = new Freshness.Unknown();
+
+  // Set by begin, before the first read.
+  private InstantSource clock = InstantSource.system();
+  private String prefix = "";
+  private @Nullable CacheFile<SavedConfig> file;
 
   /** Whether the mirror was last reported to be behind etcd. */
   private boolean isDisconnected;
@@ -61,27 +64,32 @@ public final class ConfigView<T> implements AutoCloseable {
 
   ConfigView(
       EventLoop loop,
-      Registry.Surroundings runtime,
+      Executor executor,
       String name,
-      ByteString prefix,
+      int prefixBytes,
       ConfigReader<T> reader,
       Function<KeyMirror.Listener, KeyMirror> mirrors,
-      @Nullable CacheFile<SavedConfig> file,
       Consumer<ConfigView<T>> closed) {
     this.loop = loop;
+    this.executor = executor;
     this.name = name;
-    this.prefix = prefix;
+    this.prefixBytes = prefixBytes;
     this.reader = reader;
-    this.file = file;
     this.closed = closed;
-    clock = runtime.clock();
-    executor = runtime.executor();
     listeners = new Listeners<>(executor);
     results = new Results(loop, executor);
     mirror = mirrors.apply(new Follower());
   }
 
-  void begin() {
+  /**
+   * Starts following etcd; runs on the loop.
+   *
+   * @param itsFile caches the entries under this prefix; null for no cache
+   */
+  void begin(InstantSource itsClock, String itsPrefix, @Nullable CacheFile<SavedConfig> itsFile) {
+    clock = itsClock;
+    prefix = itsPrefix;
+    file = itsFile;
     mirror.begin();
   }
 
@@ -121,9 +129,7 @@ public final class ConfigView<T> implements AutoCloseable {
       loadFile();
     } else if (file != null) {
       isFileObsolete = true;
-      file.write(
-          new SavedConfig(
-              SavedConfig.VERSION, prefix.toStringUtf8(), clock.instant(), revision, entries));
+      file.write(new SavedConfig(SavedConfig.VERSION, prefix, clock.instant(), revision, entries));
     }
     loop.execute(() -> publish(found, revision));
   }
@@ -146,7 +152,7 @@ public final class ConfigView<T> implements AutoCloseable {
     }
     isFileObsolete = true;
     SavedConfig saved = file.read().orElse(null);
-    if (saved == null || !saved.prefix().equals(prefix.toStringUtf8())) {
+    if (saved == null || !saved.prefix().equals(prefix)) {
       return;
     }
     ConfigSnapshot<T> found = parse(saved.revision(), saved.entries());
@@ -196,8 +202,7 @@ public final class ConfigView<T> implements AutoCloseable {
           .forEach(
               (key, value) ->
                   entries.put(
-                      key.substring(prefix.size()).toStringUtf8(),
-                      value.getValue().toStringUtf8()));
+                      key.substring(prefixBytes).toStringUtf8(), value.getValue().toStringUtf8()));
       long revision = mirror.revision();
       reads = reads.thenRunAsync(() -> read(revision, entries), executor);
     }

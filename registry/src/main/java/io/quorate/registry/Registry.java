@@ -375,12 +375,11 @@ public final class Registry implements AutoCloseable {
     ConfigView<T> view =
         new ConfigView<>(
             loop,
-            runtime,
+            runtime.executor(),
             name,
-            prefix,
+            prefix.size(),
             reader,
             mirrors(prefix),
-            directory == null ? null : SavedConfig.file(directory, name),
             configurations::remove);
     configurations.add(view);
     loop.execute(
@@ -388,7 +387,10 @@ public final class Registry implements AutoCloseable {
           if (isClosed.get()) {
             view.close();
           } else {
-            view.begin();
+            view.begin(
+                runtime.clock(),
+                prefix.toStringUtf8(),
+                directory == null ? null : SavedConfig.file(directory, name));
           }
         });
     return view;

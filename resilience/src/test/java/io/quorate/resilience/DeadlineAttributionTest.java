@@ -30,7 +30,8 @@ class DeadlineAttributionTest {
   }
 
   /** Makes calls one after another. */
-  private void call(int calls, Supplier<CompletableFuture<String>> service, @Nullable Duration deadline) {
+  private void call(
+      int calls, Supplier<CompletableFuture<String>> service, @Nullable Duration deadline) {
     for (int i = 0; i < calls; i++) {
       CompletableFuture<String> call = guard.call(service, Importance.NORMAL, deadline);
       while (!call.isDone()) {

@@ -18,7 +18,9 @@ interface SimulatedGuard {
    * @return fails with {@link CallRefusedException} if the call is rejected
    */
   CompletableFuture<String> call(
-      Supplier<CompletableFuture<String>> service, Importance importance, @Nullable Duration deadline);
+      Supplier<CompletableFuture<String>> service,
+      Importance importance,
+      @Nullable Duration deadline);
 
   static PolicyRuntime runtime(SimWorld world, String config) {
     Environment environment =
