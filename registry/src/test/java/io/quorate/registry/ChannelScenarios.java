@@ -68,10 +68,11 @@ abstract class ChannelScenarios {
   /** How many were ever made to the servers. */
   private final AtomicInteger connections = new AtomicInteger();
 
-  ChannelScenarios(boolean isInstalled, Path directory) throws IOException {
+  ChannelScenarios(boolean isInstalled, Path directory) throws Exception {
     Channel channel;
     if (isInstalled) {
       InstalledEtcd installed = new InstalledEtcd(directory);
+      installed.awaitConnection(); // Calls fail while etcd is unavailable.
       etcd = installed;
       killEtcd = installed::kill;
       channel = installed.channel();
@@ -267,7 +268,7 @@ abstract class ChannelScenarios {
   }
 
   /** Returns the share of calls that a server gets, of those after the first ones. */
-  private double share(AtomicInteger calls) {
+  private double share(AtomicInteger calls, Duration deadline) {
     KVGrpc.KVBlockingStub client = client("registry:///orders");
     int first = 100;
     int others = 500;
@@ -279,7 +280,7 @@ abstract class ChannelScenarios {
       try {
         var unused =
             client
-                .withDeadlineAfter(200, TimeUnit.MILLISECONDS)
+                .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS)
                 .range(RangeRequest.getDefaultInstance());
       } catch (StatusRuntimeException ofThatServer) {
         // It is what this is about.
@@ -301,7 +302,7 @@ abstract class ChannelScenarios {
           calls.incrementAndGet();
           caller.onError(Status.UNAVAILABLE.asException());
         });
-    assertThat(share(calls)).isLessThan(0.05);
+    assertThat(share(calls, Duration.ofMinutes(1))).isLessThan(0.05);
   }
 
   @Tag("integration")
@@ -312,7 +313,7 @@ abstract class ChannelScenarios {
       serve(number, "1");
     }
     serve("1", new ServerDrain(), caller -> calls.incrementAndGet());
-    assertThat(share(calls)).isLessThan(0.05);
+    assertThat(share(calls, Duration.ofMillis(200))).isLessThan(0.05);
   }
 
   @Test

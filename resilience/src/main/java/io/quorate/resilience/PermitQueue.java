@@ -1,7 +1,6 @@
 package io.quorate.resilience;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -18,16 +17,21 @@ final class PermitQueue {
     int tryEnter(Importance importance, long now);
   }
 
-  private record Waiter(Importance importance, long number, CompletableFuture<Integer> permit) {}
+  private record Waiter(Importance importance, long number, CompletableFuture<Integer> permit)
+      implements Comparable<Waiter> {
+    @Override
+    public int compareTo(Waiter other) {
+      int byPriority = other.importance.compareTo(importance);
+      return byPriority != 0 ? byPriority : Long.compare(number, other.number);
+    }
+  }
 
   private record Grant(Waiter waiter, int permit) {}
 
   private final Permits permits;
   private final Runnable release;
   private final ReentrantLock lock = new ReentrantLock();
-  private final NavigableSet<Waiter> waiters =
-      new TreeSet<>(
-          Comparator.comparing(Waiter::importance).reversed().thenComparingLong(Waiter::number));
+  private final NavigableSet<Waiter> waiters = new TreeSet<>();
   private long arrivals;
 
   /** Lets every call that ends check for waiters without the lock. */
