@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.net.UnixDomainSocketAddress;
@@ -45,7 +46,9 @@ final class NodeConnection implements AutoCloseable {
   }
 
   private void listen() {
-    try (BufferedReader in = new BufferedReader(Channels.newReader(channel, US_ASCII))) {
+    // Not Channels.newReader, which pins a virtual thread to its carrier on JDK 21.
+    try (BufferedReader in =
+        new BufferedReader(new InputStreamReader(Channels.newInputStream(channel), US_ASCII))) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         if (!answers.offer(line)) {
           return; // An answer without a request.

@@ -7,6 +7,7 @@ import io.quorate.testkit.linearizability.Operation;
 import io.quorate.testkit.linearizability.Operation.Outcome;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -20,9 +21,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One client before a node that always answers the same. */
+@Timeout(300)
 final class LoadTest {
   private static final int ANSWERS = 5;
 
@@ -73,7 +76,8 @@ final class LoadTest {
     while (node.isOpen()) {
       try (SocketChannel client = node.accept()) {
         BufferedReader in =
-            new BufferedReader(Channels.newReader(client, StandardCharsets.US_ASCII));
+            new BufferedReader(
+                new InputStreamReader(Channels.newInputStream(client), StandardCharsets.US_ASCII));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
           enough.countDown();
           if (answer.isEmpty()) {
