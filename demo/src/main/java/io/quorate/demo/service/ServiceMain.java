@@ -55,8 +55,9 @@ public final class ServiceMain {
             builder -> {
               builder.intercept(TxGrpc.serverInterceptor());
               if (department == Department.STOCK) {
-                // Visitors look at it as much as they like; orders must not wait for them.
-                var unused = ServerLimit.protect(builder, department.lowerName(), 4, 1_000);
+                // Orders must not wait behind visitors, so the queue in front of the connection
+                // pool is kept shorter than timeouts alone would require.
+                var unused = ServerLimit.protect(builder, department.lowerName(), 4, 48);
               }
             });
     var unused =
