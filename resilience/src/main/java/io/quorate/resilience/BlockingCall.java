@@ -38,20 +38,18 @@ final class BlockingCall {
         if (attempts == 1) {
           throw refused;
         }
-        // The call was sent before, so the caller gets that outcome.
         settings.budget().refund();
-        return outcome(result, failure);
+        return outcome(result, failure); // The call was sent before, so this is its outcome.
       } catch (InterruptedException e) {
         HttpResponses.discard(result);
         throw e;
       }
       if (attempts == 1) {
         settings.budget().called();
-      } else {
-        HttpResponses.discard(result);
-        result = null;
-        failure = null;
       }
+      HttpResponses.discard(result);
+      result = null;
+      failure = null;
       environment.watch().begin(attempt);
       try {
         result = task.call();
@@ -61,9 +59,7 @@ final class BlockingCall {
       environment.watch().end(attempt);
       boolean isLate = attempt.end();
       now = environment.ticker().nanos();
-      if (isLate && failure != null) {
-        failure = attempt.timeout(now, failure);
-      }
+      failure = isLate && failure != null ? attempt.timeout(now, failure) : failure;
       Classification found = attempt.close(now, isLate, traits.rules(), result, failure);
       if ((found == Classification.success() && settings.sharedRetry() == null)
           || failure instanceof Error) {
@@ -124,7 +120,7 @@ final class BlockingCall {
   }
 
   /** Returns the result, or throws the failure if there is one. */
-  static <T extends @Nullable Object> T outcome(T result, @Nullable Throwable failure)
+  private static <T extends @Nullable Object> T outcome(T result, @Nullable Throwable failure)
       throws Exception {
     return switch (failure) {
       case null -> result;

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -101,11 +102,12 @@ class WaitForPermitTest {
     Policy policy =
         Policy.of("stock", PolicyConfig.parse("limitMin=3, limitMax=3, timeout=1h"))
             .waitForPermit(HOUR);
+    CyclicBarrier trio = new CyclicBarrier(3);
     AtomicInteger inside = new AtomicInteger();
     Callable<Integer> task =
         () -> {
           int concurrent = inside.incrementAndGet();
-          Thread.sleep(1);
+          trio.await(); // Passes only with all three permits in use.
           inside.decrementAndGet();
           return concurrent;
         };
