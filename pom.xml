@@ -1091,8 +1091,9 @@
                   <ignoredNonTestScopedDependencies>
                     <!-- What core brings along is not the dependent's to scope. -->
                     <ignored>io.opentelemetry:*</ignored>
-                    <!-- Nor what gRPC does. -->
+                    <!-- Nor what gRPC and resilience4j do. -->
                     <ignored>com.google.guava:guava</ignored>
+                    <ignored>io.github.resilience4j:resilience4j-core</ignored>
                   </ignoredNonTestScopedDependencies>
                 </configuration>
               </execution>
