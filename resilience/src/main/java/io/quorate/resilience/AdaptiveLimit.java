@@ -157,7 +157,14 @@ final class AdaptiveLimit implements ConcurrencyLimit {
 
   @Override
   public void ended(long now, long latencyNanos, long timeoutNanos, int inFlight, Signal signal) {
-    if ((isSkipping && now - resumeAt < 0) || !lock.tryLock()) {
+    // Kept small so that it is inlined.
+    if (!isSkipping || now - resumeAt >= 0) {
+      record(now, latencyNanos, timeoutNanos, inFlight, signal);
+    }
+  }
+
+  private void record(long now, long latencyNanos, long timeoutNanos, int inFlight, Signal signal) {
+    if (!lock.tryLock()) {
       return;
     }
     try {

@@ -101,13 +101,36 @@ abstract class Attempt extends CallWatch.Watched {
       @Nullable Throwable failure) {
     Classification found =
         failure == null ? rules.ofResult(result) : rules.ofException(failure, settings.retryOn());
+    if (found == Classification.success() && failure == null && !isLate) {
+      succeeded(now, result);
+    } else {
+      record(now, isLate, found, result, failure);
+    }
+    return found;
+  }
+
+  /** The usual case of {@link #record}, kept small so that it is inlined. */
+  private void succeeded(long now, @Nullable Object result) {
+    long latency = now - begunNanos;
+    settings.responses().responded(now, latency, endNanos - begunNanos);
+    leave(now, Signal.RESPONSE);
+    count(now, settings.breaker().window().toRecord(Classification.success(), result, null));
+    environment.ended(latency, null);
+  }
+
+  private void record(
+      long now,
+      boolean isLate,
+      Classification found,
+      @Nullable Object result,
+      @Nullable Throwable failure) {
     if (found.kind() == Kind.IGNORED) {
       if (failure != null && Failures.isCancellation(failure)) {
         cancel(now);
       } else {
         release(now);
       }
-      return found;
+      return;
     }
     long latency = now - begunNanos;
     if (found == Classification.TIMEOUT && failure != null) {
@@ -129,7 +152,6 @@ abstract class Attempt extends CallWatch.Watched {
         failure == null && found.isUnavailable()
             ? new FailedResultException(result, found)
             : failure);
-    return found;
   }
 
   private void timedOut(long now, Throwable failure) {

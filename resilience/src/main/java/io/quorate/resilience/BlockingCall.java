@@ -90,7 +90,17 @@ final class BlockingCall {
       return new BlockingAttempt(
           environment, settings, importance, ConcurrencyGate.REFUSED, now, end);
     }
-    CompletableFuture<Integer> waiting = settings.gate().enqueue(importance, now);
+    int granted = await(environment, settings, settings.gate().enqueue(importance, now), waitNanos);
+    return new BlockingAttempt(
+        environment, settings, importance, granted, environment.ticker().nanos(), end);
+  }
+
+  private static int await(
+      Environment environment,
+      PolicySettings settings,
+      CompletableFuture<Integer> waiting,
+      long waitNanos)
+      throws InterruptedException {
     try {
       waiting.get(waitNanos, TimeUnit.NANOSECONDS);
     } catch (TimeoutException | ExecutionException e) {
@@ -106,8 +116,7 @@ final class BlockingCall {
     if (granted == ConcurrencyGate.REFUSED) {
       throw environment.refuse(CallRefusedException.Reason.TOO_MANY_CALLS);
     }
-    return new BlockingAttempt(
-        environment, settings, importance, granted, environment.ticker().nanos(), end);
+    return granted;
   }
 
   private static void sleep(long nanos, @Nullable Object held) throws InterruptedException {
@@ -122,11 +131,12 @@ final class BlockingCall {
   /** Returns the result, or throws the failure if there is one. */
   private static <T extends @Nullable Object> T outcome(T result, @Nullable Throwable failure)
       throws Exception {
-    return switch (failure) {
-      case null -> result;
-      case Exception exception -> throw exception;
-      case Error error -> throw error;
-      default -> throw new ExecutionException(failure);
-    };
+    if (failure == null) {
+      return result;
+    }
+    if (failure instanceof Error error) {
+      throw error;
+    }
+    throw failure instanceof Exception exception ? exception : new ExecutionException(failure);
   }
 }

@@ -95,7 +95,9 @@ final class ConcurrencyGate {
   /** Returns the permit of a call whose end is no evidence about the service. */
   void cancel(long now) {
     inFlight.decrementAndGet();
-    waiting.admit(now);
+    if (!waiting.isEmpty()) {
+      waiting.admit(now);
+    }
   }
 
   /** Keeps a lowered limit in force while the circuit breaker holds calls back. */

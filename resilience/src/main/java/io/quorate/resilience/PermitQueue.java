@@ -81,6 +81,10 @@ final class PermitQueue {
     }
   }
 
+  boolean isEmpty() {
+    return isEmpty;
+  }
+
   /** Hands the free permits to the first waiters. */
   void admit(long now) {
     for (boolean mayBeFree = true; mayBeFree && !isEmpty; ) {

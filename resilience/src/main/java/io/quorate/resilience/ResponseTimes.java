@@ -42,7 +42,13 @@ final class ResponseTimes {
    * @param timeoutNanos how long its caller was prepared to wait
    */
   void responded(long now, long latencyNanos, long timeoutNanos) {
-    if (now - respondedAt < INTERVAL || !lock.tryLock()) {
+    if (now - respondedAt >= INTERVAL) {
+      record(now, latencyNanos, timeoutNanos);
+    }
+  }
+
+  private void record(long now, long latencyNanos, long timeoutNanos) {
+    if (!lock.tryLock()) {
       return;
     }
     try {
