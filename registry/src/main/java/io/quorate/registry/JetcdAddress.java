@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * }</pre>
  */
 public final class JetcdAddress {
-  /** What {@code endpoints(…)} makes: an optional authority, then members separated by commas. */
+  /** The target of {@code endpoints(…)}: an optional authority, then comma-separated members. */
   private static final Pattern MEMBERS = Pattern.compile("ip://([^/]*)/(.+)");
 
   private static final Pattern ONE_MEMBER = Pattern.compile("(?:https?://|dns:///)([^/,]+)/?");
