@@ -137,7 +137,7 @@ final class EdgeFields {
     return Integer.parseInt(text);
   }
 
-  private static Duration time(String text) {
+  static Duration time(String text) {
     Matcher parts = TIME.matcher(text);
     long seconds =
         parts.matches()

@@ -63,7 +63,22 @@ final class GuardFields {
         Optional.ofNullable(fields.get("importance")).map(GuardFields::importance));
   }
 
-  private static boolean yesOrNo(YamlValue value) {
+  /**
+   * Reads the rules for one method or path; what it does not set is inherited from its route.
+   *
+   * @param name unique among all routes and their rules
+   */
+  static GuardRules within(GuardRules route, String name, Map<String, YamlValue> fields) {
+    GuardRules own = rules(name, fields, route.callers());
+    return new GuardRules(
+        name,
+        route.callers(),
+        fields.containsKey("public") ? own.isPublic() : route.isPublic(),
+        own.limit().or(route::limit),
+        own.importance().or(route::importance));
+  }
+
+  static boolean yesOrNo(YamlValue value) {
     return switch (value.text()) {
       case "true" -> true;
       case "false" -> false;

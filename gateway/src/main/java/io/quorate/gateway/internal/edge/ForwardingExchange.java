@@ -8,6 +8,7 @@ import io.quorate.gateway.internal.http.Exchange;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** An exchange that passes everything on. */
 abstract class ForwardingExchange implements Exchange {
@@ -35,6 +36,41 @@ abstract class ForwardingExchange implements Exchange {
   @Override
   public void calls(String method) {
     next.calls(method);
+  }
+
+  @Override
+  public CharSequence scheme() {
+    return next.scheme();
+  }
+
+  @Override
+  public @Nullable CharSequence host() {
+    return next.host();
+  }
+
+  @Override
+  public boolean isEncrypted() {
+    return next.isEncrypted();
+  }
+
+  @Override
+  public @Nullable InetSocketAddress trustedProxy() {
+    return next.trustedProxy();
+  }
+
+  @Override
+  public void routed(String route) {
+    next.routed(route);
+  }
+
+  @Override
+  public void split(boolean isCanary) {
+    next.split(isCanary);
+  }
+
+  @Override
+  public void authenticated(String caller) {
+    next.authenticated(caller);
   }
 
   @Override

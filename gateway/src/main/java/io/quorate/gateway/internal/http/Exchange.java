@@ -7,6 +7,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request and its response: a stream of HTTP/2, or one request of an HTTP/1.1 connection. Only
@@ -73,8 +74,42 @@ public interface Exchange {
   /** That the client has shown; verified. */
   Optional<X509Certificate> certificate();
 
-  /** Says which method of a service the request is for. */
+  /** Returns the scheme that the client used; behind a trusted proxy, the one that it reports. */
+  default CharSequence scheme() {
+    return isEncrypted() ? "https" : "http";
+  }
+
+  /**
+   * Returns the host and port that the client asked for, or null if it named none; behind a trusted
+   * proxy, those that it reports.
+   */
+  default @Nullable CharSequence host() {
+    return request().authority();
+  }
+
+  /** Returns whether the connection to the gateway uses TLS. */
+  boolean isEncrypted();
+
+  /** Returns the address of the trusted proxy that sent the request, or null if none did. */
+  default @Nullable InetSocketAddress trustedProxy() {
+    return null;
+  }
+
+  /** Records the gRPC method that the request is for. */
   default void calls(String method) {}
+
+  /**
+   * Records the route that serves the request.
+   *
+   * @param route a name from the configuration, never text from the client
+   */
+  default void routed(String route) {}
+
+  /** Records whether the request goes to the canary of a route that has one. */
+  default void split(boolean isCanary) {}
+
+  /** Records the authenticated caller. */
+  default void authenticated(String caller) {}
 
   /** Says with which status of gRPC the response is about to end. */
   default void endsWith(Status.Code code) {}

@@ -27,6 +27,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.HttpConversionUtil;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
@@ -297,6 +298,11 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     @Override
     public Optional<X509Certificate> certificate() {
       return ClientCertificate.of(context().channel());
+    }
+
+    @Override
+    public boolean isEncrypted() {
+      return context().channel().pipeline().get(SslHandler.class) != null;
     }
 
     @Override

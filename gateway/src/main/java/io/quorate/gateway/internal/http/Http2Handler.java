@@ -23,6 +23,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import io.netty.handler.ssl.SslHandler;
 import io.quorate.core.time.Ticker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -345,6 +346,11 @@ final class Http2Handler extends Http2ConnectionHandler {
     @Override
     public Optional<X509Certificate> certificate() {
       return ClientCertificate.of(context().channel());
+    }
+
+    @Override
+    public boolean isEncrypted() {
+      return context().channel().pipeline().get(SslHandler.class) != null;
     }
 
     @Override
