@@ -8,8 +8,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.quorate.core.internal.Minimum;
 import io.quorate.gateway.internal.call.Backend;
+import io.quorate.gateway.internal.call.CallRules;
 import io.quorate.gateway.internal.call.RequestMemory;
 import io.quorate.gateway.internal.call.RouteTable;
+import io.quorate.gateway.internal.call.UpstreamErrors;
 import io.quorate.gateway.internal.config.FileGateway;
 import io.quorate.gateway.internal.config.GatewayFile;
 import io.quorate.gateway.internal.config.LiveRoutes;
@@ -27,6 +29,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -146,7 +149,55 @@ public final class Gateway implements AutoCloseable {
     private Optional<String> docs = Optional.empty();
     private MeterRegistry meters = new CompositeMeterRegistry();
 
+    private Set<JsonOption> json = Set.of();
+    private Set<String> ignoredParameters = Set.of();
+    private Optional<Duration> timeout = Optional.empty();
+    private Duration heartbeat = CallRules.DEFAULTS.heartbeat();
+
     private Builder() {}
+
+    /** Sets the deviations from the default JSON mapping; by default there are none. */
+    public Builder json(JsonOption... options) {
+      json = Set.copyOf(List.of(options));
+      return this;
+    }
+
+    /**
+     * Ignores query parameters that are not fields of the request, instead of rejecting them.
+     *
+     * @param names a trailing {@code *} matches any suffix, as in {@code utm_*}
+     */
+    public Builder ignoreParameters(String... names) {
+      ignoredParameters = Set.copyOf(List.of(names));
+      return this;
+    }
+
+    /**
+     * Sets the deadline of unary calls; by default there is none.
+     *
+     * @throws IllegalArgumentException if it is not between 1 ms and a year
+     */
+    public Builder timeout(Duration value) {
+      timeout = Optional.of(inRange("timeout", value));
+      return this;
+    }
+
+    /**
+     * Sets the longest silence in a JSON stream before a heartbeat is sent; the default is 10 s.
+     *
+     * @throws IllegalArgumentException if it is not between 1 ms and a year
+     */
+    public Builder heartbeat(Duration value) {
+      heartbeat = inRange("heartbeat", value);
+      return this;
+    }
+
+    private static Duration inRange(String name, Duration value) {
+      if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(365)) > 0) {
+        throw new IllegalArgumentException(name + ": " + value + " (expected: 1 ms to 365 days)");
+      }
+      return value;
+    }
 
     /** Where to listen; otherwise a free port of the loopback interface. */
     public Builder listen(InetSocketAddress value) {
@@ -202,7 +253,12 @@ public final class Gateway implements AutoCloseable {
      */
     public Builder service(
         ServiceDescriptor service, Channel channel, ClientInterceptor... filters) {
-      Channel filtered = ClientInterceptors.interceptForward(channel, filters);
+      Channel filtered =
+          ClientInterceptors.interceptForward(
+              ClientInterceptors.intercept(
+                  channel,
+                  new UpstreamErrors(channel.authority(), HttpLimits.defaults().messageBytes())),
+              filters);
       Backend backend = new Backend(filtered, guards.of(GuardRules.none(service.getFullName())));
       var unused = new RouteTable.Builder(JsonSettings.defaults()).add(service, backend, List.of());
       services.put(service, backend);
@@ -215,8 +271,20 @@ public final class Gateway implements AutoCloseable {
      * @throws IOException if it cannot listen there
      */
     public Gateway start() throws IOException {
-      RouteTable.Builder routes = new RouteTable.Builder(JsonSettings.of(services.keySet()));
-      services.forEach((service, backend) -> routes.add(service, backend, List.of()));
+      RouteTable.Builder routes =
+          new RouteTable.Builder(
+              JsonSettings.of(services.keySet())
+                  .with(
+                      json.contains(JsonOption.IGNORE_UNKNOWN),
+                      ignoredParameters,
+                      json.contains(JsonOption.WRITE_DEFAULTS),
+                      json.contains(JsonOption.PROTO_NAMES),
+                      json.contains(JsonOption.UPDATE_MASK)));
+      CallRules rules = new CallRules(timeout, false, CallRules.Visibility.ALL, heartbeat);
+      services.forEach(
+          (service, each) ->
+              routes.add(
+                  service, new Backend(each.channel(), each.guard(), rules, Map.of()), List.of()));
       RouteTable table = routes.build();
       Edge edge =
           new Edge(

@@ -98,7 +98,9 @@ class InstalledClientsTest {
         .isEqualTo("{\"name\":\"cake\",\"note\":\"7\"}");
     assertThat(
             run(with(options, "-H", "Accept: text/event-stream", url + "/v1/items:watch?count=2")))
-        .isEqualTo("data: {\"name\":\"items/tea\"}\n\n".repeat(2));
+        .isEqualTo(
+            "data: {\"name\":\"items/tea\"}\n\n".repeat(2)
+                + "event: end\nid: quorate-end\ndata:\n\n");
   }
 
   private static String[] with(String[] options, String... more) {

@@ -90,7 +90,7 @@ class JsonTest {
       value = {
         "*/*                  | application/json     | [M,M]",
         "application/x-ndjson | application/x-ndjson | MnMn",
-        "text/event-stream    | text/event-stream    | data: Mnndata: Mnn"
+        "text/event-stream    | text/event-stream    | data: Mnndata: MnnEND"
       })
   void stream_has_the_form_that_the_client_accepts(String accept, String type, String form)
       throws Exception {
@@ -98,7 +98,10 @@ class JsonTest {
         shop.send(shop.request("/v1/items:watch?count=2").header("accept", accept));
     assertThat(stream.headers().firstValue("content-type")).contains(type);
     assertThat(stream.body())
-        .isEqualTo(form.replace("n", "\n").replace("M", "{\"name\":\"items/tea\"}"));
+        .isEqualTo(
+            form.replace("n", "\n")
+                .replace("M", "{\"name\":\"items/tea\"}")
+                .replace("END", "event: end\nid: quorate-end\ndata:\n\n"));
   }
 
   @Test

@@ -108,7 +108,7 @@ class OperationTest {
   void answer_has_the_limit_of_the_file() throws Exception {
     String path = "/v1/items:watch?count=1&bytes=5000000";
     try (Gateway gateway = Shop.start(write("listen: 127.0.0.1:0"))) {
-      assertThat(get(gateway.address().getPort(), path).statusCode()).isEqualTo(429);
+      assertThat(get(gateway.address().getPort(), path).statusCode()).isEqualTo(502);
     }
     try (Gateway gateway = Shop.start(write("listen: 127.0.0.1:0\nlimits: {message: 8MiB}"))) {
       assertThat(get(gateway.address().getPort(), path).body()).hasSizeGreaterThan(5_000_000);

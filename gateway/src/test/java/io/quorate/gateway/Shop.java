@@ -23,6 +23,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** A service, a gateway before it, and clients. */
@@ -44,6 +45,7 @@ final class Shop implements AutoCloseable {
     toService = channel(server.getPort());
     gateway =
         Gateway.builder()
+            .heartbeat(Duration.ofHours(1)) // A slow machine must not change the responses.
             .service(ShopProto.getDescriptor().findServiceByName("Shop"), toService)
             .start();
   }

@@ -38,6 +38,7 @@ final class Admission implements Exchange.Listener {
   /** Makes a call, or refuses it. */
   static Exchange.Listener ask(
       Exchange exchange, ClientProtocol client, Target target, RequestMemory memory) {
+    exchange.routed(target.route());
     exchange.calls(target.label());
     Admission admission = new Admission(exchange, client, target, memory);
     Metadata headers;

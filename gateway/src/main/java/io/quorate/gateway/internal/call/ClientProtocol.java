@@ -7,26 +7,31 @@ import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 
 /**
- * How one client speaks: messages from the body of its request, and the answer in its terms.
- * Problems of the request are thrown as {@link StatusRuntimeException}.
+ * The protocol of one client: reads messages from its request body and writes its response. An
+ * invalid request is reported by a {@link StatusRuntimeException}.
  */
 interface ClientProtocol {
-  /**
-   * Takes a part of the body.
-   *
-   * @param messages gets each message that is complete
-   */
-  void read(ByteBuf data, Consumer<byte[]> messages);
+  /** Receives each complete request message. */
+  interface Messages extends Consumer<byte[]> {
+    /** Charges memory that is needed beyond the body's own bytes; throws if there is none. */
+    void reserve(int bytes);
+  }
 
-  /** The body is complete. */
-  void readEnd(Consumer<byte[]> messages);
+  /** Reads a part of the body. */
+  void read(ByteBuf data, Messages messages);
 
-  /** The service has begun to answer. */
+  /** Handles the end of the body. */
+  void readEnd(Messages messages);
+
+  /** Handles the service's response headers. */
   void begin(Metadata headers);
 
-  /** A message of the answer. */
+  /** Writes a response message. */
   void message(byte[] message);
 
-  /** The answer is complete, or the call has failed. */
+  /** Completes the response. */
   void end(Status status, Metadata trailers);
+
+  /** Releases resources after the client has disconnected. */
+  default void cancel() {}
 }

@@ -10,6 +10,8 @@ import io.quorate.gateway.internal.http.Head;
 import io.quorate.gateway.internal.path.PathMatcher;
 import io.quorate.gateway.internal.status.PercentText;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,7 +88,7 @@ public final class Dispatcher implements Exchange.Handler {
             ? new GrpcWebProtocol(exchange, contentType, bytesMax)
             : new GrpcProtocol(exchange, bytesMax);
     Target target = table.method(path);
-    if (target == null) {
+    if (target == null || target.rules().visibility() != CallRules.Visibility.ALL) {
       client.end(
           io.grpc.Status.UNIMPLEMENTED.withDescription(path + ": no such method"), new Metadata());
       return Exchange.Listener.ANSWERED;
@@ -108,14 +110,14 @@ public final class Dispatcher implements Exchange.Handler {
       return Exchange.Listener.ANSWERED;
     }
     return switch (result) {
-      case PathMatcher.Found<JsonRule> found ->
-          Admission.ask(
-              exchange,
-              new JsonProtocol(exchange, found.rule(), found.values(), query, bytesMax),
-              found.rule().target(),
-              memory);
-      case PathMatcher.OtherMethods<JsonRule> others ->
-          refuseMethod(exchange, path, String.join(", ", others.allowed()));
+      case PathMatcher.Found<JsonRule> found -> transcode(exchange, found, query);
+      case PathMatcher.OtherMethods<JsonRule> others -> {
+        Set<String> allowed = new TreeSet<>(others.allowed());
+        if (allowed.contains("GET")) {
+          allowed.add("HEAD");
+        }
+        yield refuseMethod(exchange, path, String.join(", ", allowed));
+      }
       case PathMatcher.NotFound<JsonRule> none -> {
         if (table.unknown().isEmpty()) {
           JsonError.send(exchange, 404, Code.NOT_FOUND, path + ": no such path");
@@ -130,6 +132,21 @@ public final class Dispatcher implements Exchange.Handler {
         yield Exchange.Listener.ANSWERED;
       }
     };
+  }
+
+  private Exchange.Listener transcode(
+      Exchange exchange, PathMatcher.Found<JsonRule> found, String query) {
+    JsonRule rule = found.rule();
+    if (rule.method().isServerStreaming()
+        && exchange.request().contains("last-event-id", StreamForm.END_ID, false)) {
+      // EventSource reconnects whenever a response ends, until it gets a 204.
+      exchange.headers(Head.empty().status("204").set("cache-control", "no-store"), true);
+      return Exchange.Listener.ANSWERED;
+    }
+    JsonRequest request =
+        new JsonRequest(exchange.request(), rule, found.values(), query, bytesMax);
+    return Admission.ask(
+        exchange, new JsonProtocol(exchange, rule, request), rule.target(), memory);
   }
 
   private static Exchange.Listener refuseMethod(Exchange exchange, String path, String allowed) {

@@ -12,7 +12,6 @@ import io.quorate.gateway.internal.http.Head;
 import io.quorate.gateway.internal.status.PercentText;
 import java.nio.ByteBuffer;
 import java.util.Base64;
-import java.util.function.Consumer;
 
 /** A client that speaks gRPC over HTTP/2. Messages go through as they are. */
 final class GrpcProtocol implements ClientProtocol {
@@ -20,7 +19,7 @@ final class GrpcProtocol implements ClientProtocol {
   private static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
   private static final AsciiString STATUS = AsciiString.cached("grpc-status");
   private static final AsciiString STATUS_OK = AsciiString.cached("0");
-  private static final Metadata.Key<byte[]> DETAILS =
+  static final Metadata.Key<byte[]> DETAILS =
       Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   private final Exchange exchange;
@@ -38,12 +37,12 @@ final class GrpcProtocol implements ClientProtocol {
   }
 
   @Override
-  public void read(ByteBuf data, Consumer<byte[]> messages) {
+  public void read(ByteBuf data, Messages messages) {
     frames.add(data, messages);
   }
 
   @Override
-  public void readEnd(Consumer<byte[]> messages) {
+  public void readEnd(Messages messages) {
     frames.end();
   }
 

@@ -9,7 +9,6 @@ import io.quorate.gateway.internal.http.Exchange;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * A browser that speaks gRPC-Web: trailers are a last frame of the body, since scripts cannot read
@@ -33,7 +32,7 @@ final class GrpcWebProtocol implements ClientProtocol {
   }
 
   @Override
-  public void read(ByteBuf data, Consumer<byte[]> messages) {
+  public void read(ByteBuf data, Messages messages) {
     if (!isText) {
       frames.add(data, messages);
       return;
@@ -59,7 +58,7 @@ final class GrpcWebProtocol implements ClientProtocol {
   }
 
   @Override
-  public void readEnd(Consumer<byte[]> messages) {
+  public void readEnd(Messages messages) {
     // The last piece may lack its padding.
     frames.add(decoded(undecoded.toString()), messages);
     frames.end();

@@ -2,6 +2,7 @@ package io.quorate.gateway.internal.call;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.NetUtil;
 import io.quorate.gateway.internal.http.Exchange;
@@ -9,6 +10,7 @@ import io.quorate.gateway.internal.http.Head;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,8 +47,15 @@ final class HeaderTranslation {
   private static final List<String> KEPT_BACK_PREFIXES =
       List.of(":", "grpc-", "quorate-", "tx-", "x-forwarded-");
 
-  private static final Metadata.Key<String> FORWARDED =
-      Metadata.Key.of("forwarded", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> COOKIE = key("cookie");
+  private static final Metadata.Key<String> FORWARDED = key("forwarded");
+  private static final Metadata.Key<String> HOST = key("x-forwarded-host");
+  private static final Metadata.Key<String> SCHEME = key("x-forwarded-proto");
+  private static final Metadata.Key<String> USER_AGENT = key("x-forwarded-user-agent");
+  private static final Metadata.Key<String> VIA = key("via");
+
+  /** Names each header of the client that gRPC cannot carry. */
+  private static final Metadata.Key<String> OMITTED = key("quorate-omitted-header");
 
   private static final Base64.Encoder TO_BASE64 = Base64.getEncoder().withoutPadding();
 
@@ -85,26 +94,71 @@ final class HeaderTranslation {
     return true;
   }
 
-  /** What the service gets, with the address of the client (RFC 7239). */
+  /** Returns the metadata for the service: the client's headers, and facts about the client. */
   static Metadata toMetadata(Exchange exchange) {
     Metadata metadata = new Metadata();
+    StringBuilder cookies = null;
+    for (Map.Entry<CharSequence, CharSequence> header : exchange.request()) {
+      String name = header.getKey().toString();
+      if (isKeptBack(name)) {
+        continue;
+      }
+      String value = header.getValue().toString();
+      if (name.equals(COOKIE.name())) {
+        // HTTP/2 splits the header; RFC 9113 §8.2.3 requires one value for applications.
+        cookies = cookies == null ? new StringBuilder() : cookies.append("; ");
+        cookies.append(escaped(value));
+      } else if (isKey(name) && name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
+        putBinary(metadata, name, value);
+      } else if (isKey(name) && isPrintable(value)) {
+        metadata.put(key(name), value);
+      } else {
+        metadata.put(OMITTED, escaped(name));
+      }
+    }
+    if (cookies != null) {
+      metadata.put(COOKIE, cookies.toString());
+    }
+    describeClient(exchange, metadata);
+    return metadata;
+  }
+
+  private static void describeClient(Exchange exchange, Metadata metadata) {
     InetAddress client = exchange.client().getAddress();
     String address = NetUtil.toAddressString(client);
     metadata.put(
         FORWARDED, client instanceof Inet6Address ? "for=\"[" + address + "]\"" : "for=" + address);
-    for (Map.Entry<CharSequence, CharSequence> header : exchange.request()) {
-      String name = header.getKey().toString();
-      if (isKeptBack(name) || !isKey(name)) {
-        continue;
-      }
-      String value = header.getValue().toString();
-      if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
-        putBinary(metadata, name, value);
-      } else if (isPrintable(value)) {
-        metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+    metadata.put(VIA, exchange.hasTrailers() ? "2 quorate" : "1.1 quorate");
+    metadata.put(SCHEME, exchange.scheme().toString());
+    CharSequence host = exchange.host();
+    if (host != null) {
+      metadata.put(HOST, escaped(host.toString()));
+    }
+    CharSequence agent = exchange.request().get(HttpHeaderNames.USER_AGENT);
+    if (agent != null) {
+      metadata.put(USER_AGENT, escaped(agent.toString()));
+    }
+  }
+
+  /** Percent-encodes the bytes that gRPC metadata cannot carry. */
+  private static String escaped(String bytes) {
+    if (isPrintable(bytes)) {
+      return bytes;
+    }
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < bytes.length(); i++) {
+      char c = bytes.charAt(i);
+      if (c < ' ' || c > '~') {
+        text.append('%').append(HexFormat.of().withUpperCase().toHexDigits((byte) c));
+      } else {
+        text.append(c);
       }
     }
-    return metadata;
+    return text.toString();
+  }
+
+  private static Metadata.Key<String> key(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
   /** Several values may stand in one header, with commas. */
@@ -131,7 +185,7 @@ final class HeaderTranslation {
         values(metadata, Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER))
             .forEach(value -> headers.add(name, TO_BASE64.encodeToString(value)));
       } else {
-        values(metadata, Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER))
+        values(metadata, key(name))
             .forEach(
                 value -> {
                   if (isPrintable(value)) {

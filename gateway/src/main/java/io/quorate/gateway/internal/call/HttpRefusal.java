@@ -9,7 +9,7 @@ final class HttpRefusal extends RuntimeException {
 
   final int httpStatus;
 
-  private HttpRefusal(int httpStatus) {
+  HttpRefusal(int httpStatus) {
     super(null, null, false, false);
     this.httpStatus = httpStatus;
   }

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * Carries the messages of one call between a client and a service. Each side is read only as fast
  * as the other one takes it. All happens on the event loop of the request.
  */
-final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listener, Executor {
+final class Relay extends ClientCall.Listener<byte[]>
+    implements Exchange.Listener, ClientProtocol.Messages, Executor {
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
   private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
 
@@ -38,6 +39,7 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
   private final RequestMemory.Share memory;
   private @Nullable Future<?> deadlineTimer;
   private boolean hasMessage;
+  private boolean isRequestComplete;
 
   /** Bytes that have arrived since the last message was complete. */
   private int partBytes;
@@ -86,16 +88,7 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
 
   private void start() {
     CallOptions options =
-        CallOptions.DEFAULT.withExecutor(this).withOption(Backend.EVENT_LOOP, exchange.eventLoop());
-    Optional<Duration> timeout = timeout();
-    if (timeout.isPresent()) {
-      Deadline deadline = Deadline.after(timeout.get().toNanos(), TimeUnit.NANOSECONDS);
-      deadlineTimer = deadline.runOnExpiration(this::expire, exchange.eventLoop());
-      options =
-          options
-              .withDeadline(deadline)
-              .withOption(ClientDeadline.KEY, new ClientDeadline(deadline, this::expire));
-    }
+        withDeadline(CallOptions.DEFAULT.withExecutor(this).withOption(Backend.EXCHANGE, exchange));
     Optional<Importance> importance = target.backend().guard().importance();
     if (importance.isPresent()) {
       options = options.withOption(PolicyInterceptor.IMPORTANCE, importance.get());
@@ -106,10 +99,42 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
     begun.request(1);
   }
 
+  /** Applies the earlier of the client's deadline and the route's timeout. */
+  private CallOptions withDeadline(CallOptions options) {
+    Optional<Duration> ofClient = timeout();
+    Optional<Duration> ofRoute = target.rules().timeoutOf(target.method().getType());
+    if (ofRoute.isPresent() && ofClient.orElse(ofRoute.get()).compareTo(ofRoute.get()) >= 0) {
+      return options.withDeadline(deadline(ofRoute.get(), this::expireUpload));
+    }
+    if (ofClient.isEmpty()) {
+      return options;
+    }
+    Deadline deadline = deadline(ofClient.get(), this::expire);
+    return options
+        .withDeadline(deadline)
+        .withOption(ClientDeadline.KEY, new ClientDeadline(deadline, this::expire));
+  }
+
+  private Deadline deadline(Duration timeout, Runnable onExpiry) {
+    Deadline deadline = Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    deadlineTimer = deadline.runOnExpiration(onExpiry, exchange.eventLoop());
+    return deadline;
+  }
+
   private void expire() {
     if (!isOver) {
       fail(
-          Status.DEADLINE_EXCEEDED.withDescription("grpc-timeout: the time is up"), new Metadata());
+          Status.DEADLINE_EXCEEDED.withDescription("grpc-timeout: the deadline has passed"),
+          new Metadata());
+    }
+  }
+
+  /** Once the request is complete, gRPC reports the expiry, so that a policy sees a timeout. */
+  private void expireUpload() {
+    if (!isOver && !isRequestComplete) {
+      fail(
+          Status.DEADLINE_EXCEEDED.withDescription("the route's timeout has passed"),
+          new Metadata());
     }
   }
 
@@ -188,9 +213,8 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
     unconsumed += bytes;
     guarded(
         () -> {
-          partBytes += bytes;
-          memory.add(bytes);
-          client.read(data, this::send);
+          reserve(bytes);
+          client.read(data, this);
         });
     // gRPC does not tell calls with one message when there is room: the limit of messages bounds
     // them.
@@ -203,13 +227,23 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
     return target.method().getType().clientSendsOneMessage();
   }
 
-  private void send(byte[] message) {
+  @Override
+  public void reserve(int bytes) {
+    partBytes += bytes;
+    memory.add(bytes);
+  }
+
+  @Override
+  public void accept(byte[] message) {
     if (hasMessage && takesOneMessage()) {
       throw wrongCount("several messages");
     }
     hasMessage = true;
     memory.add(Math.max(0, message.length - partBytes)); // It may have been compressed.
     partBytes = 0;
+    if (takesOneMessage()) {
+      memory.keep(message.length);
+    }
     call().sendMessage(message);
   }
 
@@ -235,10 +269,11 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
   public void onEnd() {
     guarded(
         () -> {
-          client.readEnd(this::send);
+          client.readEnd(this);
           if (!hasMessage && takesOneMessage()) {
             throw wrongCount("no message");
           }
+          isRequestComplete = true;
           call().halfClose();
         });
   }
@@ -247,7 +282,8 @@ final class Relay extends ClientCall.Listener<byte[]> implements Exchange.Listen
   public void onCancel() {
     if (!isOver) {
       finish();
-      call().cancel("the client has gone", null);
+      client.cancel();
+      call().cancel("the client has disconnected", null);
     }
   }
 

@@ -71,7 +71,7 @@ public final class RouteTable {
       services.put(service.getFullName(), backend);
       for (MethodDescriptor method : service.getMethods()) {
         String name = service.getFullName() + "/" + method.getName();
-        Target target = Target.of(backend, name, type(method), name);
+        Target target = Target.of(backend, service.getFullName(), name, type(method));
         methods.put("/" + name, target);
         rules(method).forEach(rule -> add(rule, target, method));
       }
@@ -103,6 +103,9 @@ public final class RouteTable {
     }
 
     private void add(HttpRule rule, Target target, MethodDescriptor method) {
+      if (target.rules().visibility() == CallRules.Visibility.NONE) {
+        return;
+      }
       try {
         PathTemplate path = PathTemplate.parse(path(rule));
         JsonRule json =
@@ -188,7 +191,7 @@ public final class RouteTable {
     Backend backend = services.get(service);
     return backend == null
         ? null
-        : Target.of(backend, path.substring(1), MethodType.UNKNOWN, service + "/?");
+        : Target.of(backend, service, path.substring(1), MethodType.UNKNOWN);
   }
 
   PathMatcher.Result<JsonRule> match(String method, String path) {

@@ -8,6 +8,7 @@ import io.grpc.ClientCall;
 import io.grpc.ForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.quorate.gateway.internal.http.Exchange;
 import org.jspecify.annotations.Nullable;
 
 /** Two versions of a service: the headers of each call decide which one gets it. */
@@ -41,8 +42,12 @@ public final class SplitChannel extends Channel {
 
       @Override
       public void start(Listener<A> listener, Metadata headers) {
-        Channel way = canary.takes(service, headers) ? next : present;
-        chosen = way.newCall(method, options);
+        boolean isCanary = canary.takes(service, headers);
+        Exchange exchange = options.getOption(Backend.EXCHANGE);
+        if (exchange != null) {
+          exchange.split(isCanary);
+        }
+        chosen = (isCanary ? next : present).newCall(method, options);
         super.start(listener, headers);
       }
 

@@ -8,16 +8,27 @@ import java.util.regex.Pattern;
 /** How the messages of a stream follow each other in a response. */
 enum StreamForm {
   /** An array: {@code [{…},{…}]}. */
-  ARRAY("application/json", "[", "", ",", "", "]"),
+  ARRAY("application/json", "[", "", ",", "", "]", " ", ""),
 
   /** Newline-delimited JSON: a message on each line. */
-  LINES("application/x-ndjson", "", "", "", "\n", ""),
+  LINES("application/x-ndjson", "", "", "", "\n", "", " ", ""),
 
   /** Server-sent events, which browsers read by themselves. */
-  EVENTS("text/event-stream", "", "data: ", "", "\n\n", ""),
+  EVENTS(
+      "text/event-stream",
+      "",
+      "data: ",
+      "",
+      "\n\n",
+      "",
+      ":\n\n",
+      "event: end\nid: " + StreamForm.END_ID + "\ndata:\n\n"),
 
   /** The data of each {@code google.api.HttpBody}, as it is. The first one says its type. */
-  RAW("application/octet-stream", "", "", "", "", "");
+  RAW("application/octet-stream", "", "", "", "", "", "", "");
+
+  /** The id of the last event of a completed stream. A browser sends it back when it reconnects. */
+  static final String END_ID = "quorate-end";
 
   private static final Pattern WEIGHT = Pattern.compile(";\\s*q=([01](?:\\.\\d{0,3})?)");
 
@@ -28,14 +39,29 @@ enum StreamForm {
   final String after;
   final String end;
 
+  /** Text that parsers ignore between two messages. */
+  final String heartbeat;
+
+  /** Written before {@link #end} if the call has succeeded. */
+  final String completed;
+
   StreamForm(
-      String contentType, String start, String before, String between, String after, String end) {
+      String contentType,
+      String start,
+      String before,
+      String between,
+      String after,
+      String end,
+      String heartbeat,
+      String completed) {
     this.contentType = contentType;
     this.start = start;
     this.before = before;
     this.between = between;
     this.after = after;
     this.end = end;
+    this.heartbeat = heartbeat;
+    this.completed = completed;
   }
 
   /**

@@ -4,24 +4,26 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 
 /**
- * A method of a service, and the way to it.
+ * A gRPC method and its backend.
  *
- * @param label for metrics and the log: nothing in it can be made up by a client
+ * @param route the name of the route in the configuration
+ * @param label the method's name in metrics and logs; clients cannot make up new values
  */
-record Target(Backend backend, MethodDescriptor<byte[], byte[]> method, String label) {
-
-  /**
-   * A method.
-   *
-   * @param name of the service and the method, with a slash
-   */
-  static Target of(Backend backend, String name, MethodType type, String label) {
+record Target(
+    Backend backend, MethodDescriptor<byte[], byte[]> method, String route, String label) {
+  /** Returns the target of the method {@code SERVICE/METHOD}, with the rules that apply to it. */
+  static Target of(Backend service, String route, String name, MethodType type) {
     return new Target(
-        backend,
+        service.of(name),
         MethodDescriptor.newBuilder(BytesMarshaller.INSTANCE, BytesMarshaller.INSTANCE)
             .setFullMethodName(name)
             .setType(type)
             .build(),
-        label);
+        route,
+        type == MethodType.UNKNOWN ? route + "/?" : name);
+  }
+
+  CallRules rules() {
+    return backend.rules();
   }
 }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +43,10 @@ final class Descriptors {
    * @throws IllegalArgumentException if it is in a file that cannot be used
    */
   @Nullable ServiceDescriptor of(
-      ServiceRoute route, List<String> etcd, Backend backend, Map<String, String> unknown) {
+      ServiceRoute route,
+      Optional<RegistryAccess> etcd,
+      Backend backend,
+      Map<String, String> unknown) {
     String place = route.descriptors().orElse(route.target());
     if (route.descriptors().isPresent() && !place.startsWith(GatewayFile.REGISTRY)) {
       return read(route.name(), Path.of(place));

@@ -13,11 +13,12 @@ import io.quorate.gateway.GatewayConfigException;
 import io.quorate.gateway.internal.call.Backend;
 import io.quorate.gateway.internal.call.RouteTable;
 import io.quorate.gateway.internal.call.SplitChannel;
+import io.quorate.gateway.internal.call.UpstreamErrors;
 import io.quorate.gateway.internal.config.Upstreams.Way;
 import io.quorate.gateway.internal.edge.Edge;
-import io.quorate.gateway.internal.guard.AccessControl;
 import io.quorate.gateway.internal.guard.Guards;
 import io.quorate.gateway.internal.json.JsonSettings;
+import io.quorate.resilience.PolicyConfig;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LiveRoutes.class);
   private static final Retry ASKING =
-      Retry.exponential(Duration.ofMillis(200), Duration.ofSeconds(20));
+      Retry.exponential(Duration.ofMillis(200), Duration.ofSeconds(3));
 
   private static final Duration ASK_AGAIN = Duration.ofSeconds(30);
 
@@ -121,26 +123,34 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
 
   /** Nothing is changed before all of it is known to be right. */
   private void build(GatewayFile file, int attempt, int number) {
+    Optional<RegistryAccess> etcd =
+        checked("etcd.tls", () -> file.etcd().map(RegistryAccess::load));
     Set<Way> ways = new HashSet<>();
     var backends = new IdentityHashMap<ServiceRoute, Backend>();
     Map<String, String> unknown = new HashMap<>();
     var known = new IdentityHashMap<ServiceRoute, ServiceDescriptor>();
     for (ServiceRoute route : file.services()) {
-      Channel channel = open(route, route.target(), file, ways);
-      AccessControl guard = checked(route, () -> guards.of(route.guard()));
-      backends.put(route, new Backend(filtered(route, channel, file, ways), guard));
+      Backend backend = checked(route, () -> backend(route, file, ways));
+      backends.put(route, backend);
       if (route.isTranscoded()) {
-        Backend direct = new Backend(channel, guard);
+        Channel channel = open(route.target(), route.policy(), route, file, ways);
+        Backend direct = new Backend(channel, backend.guard());
         checked(
                 route,
                 () -> Optional.ofNullable(descriptors.of(route, file.etcd(), direct, unknown)))
             .ifPresent(descriptor -> known.put(route, descriptor));
       }
     }
+    known.forEach((route, descriptor) -> checkMethods(route, descriptor, number != changes));
     RouteTable.Builder routes =
         new RouteTable.Builder(
-            JsonSettings.of(
-                file.services().stream().map(known::get).filter(Objects::nonNull).toList()));
+            file.json()
+                .apply(
+                    JsonSettings.of(
+                        file.services().stream()
+                            .map(known::get)
+                            .filter(Objects::nonNull)
+                            .toList())));
     for (ServiceRoute route : file.services()) {
       Backend backend = requireNonNull(backends.get(route));
       ServiceDescriptor descriptor = known.get(route);
@@ -157,26 +167,60 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     changes = number;
     used = Set.copyOf(ways);
     upstreams.keep(used);
-    guards.keep(file.services().stream().map(ServiceRoute::guard).collect(Collectors.toSet()));
-    if (unknown.isEmpty()) {
+    upstreams.keepRegistry(etcd);
+    guards.keep(file.services().stream().flatMap(ServiceRoute::guards).collect(Collectors.toSet()));
+    if (file.services().stream()
+        .allMatch(each -> !each.isTranscoded() || known.containsKey(each))) {
       askLater(file, askAgain, 1);
     } else {
       askLater(file, pause(attempt), attempt + 1);
     }
   }
 
-  /** A call passes the rules for headers, then the filters, then the choice of a version. */
-  private Channel filtered(ServiceRoute route, Channel present, GatewayFile file, Set<Way> ways) {
+  /** A misspelled rule would leave its method unprotected; a method may also have been removed. */
+  private static void checkMethods(ServiceRoute route, ServiceDescriptor service, boolean isNew) {
+    for (MethodRule rule : route.methods()) {
+      String name = rule.method().substring(rule.method().indexOf('/') + 1);
+      if (service.findMethodByName(name) == null) {
+        String why =
+            "%srules: \"%s\" (expected: a method of %s)"
+                .formatted(rule.place(), name, route.name());
+        if (isNew) {
+          throw new GatewayConfigException(why);
+        }
+        LOG.warn("gateway.rule.unused why={}", why);
+      }
+    }
+  }
+
+  private Backend backend(ServiceRoute route, GatewayFile file, Set<Way> ways) {
+    Channel channel = filtered(route, route.policy(), file, ways);
+    Map<String, Backend> methods = new HashMap<>();
+    for (MethodRule rule : route.methods()) {
+      Channel own =
+          rule.policy().equals(route.policy())
+              ? channel
+              : filtered(route, rule.policy(), file, ways);
+      methods.put(rule.method(), new Backend(own, guards.of(rule.guard()), rule.calls(), Map.of()));
+    }
+    return new Backend(channel, guards.of(route.guard()), route.calls(), methods);
+  }
+
+  /** A call passes the header rules, then the filters, then the choice of a version. */
+  private Channel filtered(
+      ServiceRoute route, Optional<PolicyConfig> policy, GatewayFile file, Set<Way> ways) {
+    Function<String, Channel> to =
+        target ->
+            ClientInterceptors.intercept(
+                open(target, policy, route, file, ways),
+                new UpstreamErrors(target, file.edge().limits().messageBytes()));
+    Channel present = to.apply(route.target());
     Channel split =
         route
             .next()
             .<Channel>map(
                 next ->
-                    new SplitChannel(
-                        route.name(),
-                        next.canary(),
-                        present,
-                        open(route, next.target(), file, ways)))
+                    new SplitChannel(route.name(), next.canary(), present, to.apply(next.target())))
             .orElse(present);
     return ClientInterceptors.interceptForward(
         split, Stream.concat(route.headers().stream(), filters.stream()).toList());
@@ -193,10 +237,15 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
         timers.after(pause, () -> Thread.ofVirtual().start(() -> askAgain(file, attempt, number)));
   }
 
-  private Channel open(ServiceRoute route, String target, GatewayFile file, Set<Way> ways) {
-    Way way = checked(route, () -> Way.of(target, route, file));
+  private Channel open(
+      String target,
+      Optional<PolicyConfig> policy,
+      ServiceRoute route,
+      GatewayFile file,
+      Set<Way> ways) {
+    Way way = Way.of(target, policy, route, file);
     ways.add(way);
-    return checked(route, () -> upstreams.channel(way));
+    return upstreams.channel(way);
   }
 
   private void askAgain(GatewayFile file, int attempt, int number) {
@@ -214,10 +263,14 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   }
 
   private static <T> T checked(ServiceRoute route, Supplier<T> step) {
+    return checked(route.place() + route.name(), step);
+  }
+
+  private static <T> T checked(String place, Supplier<T> step) {
     try {
       return step.get();
     } catch (IllegalArgumentException e) {
-      throw new GatewayConfigException(route.place() + route.name() + ": " + e.getMessage());
+      throw new GatewayConfigException(place + ": " + e.getMessage());
     }
   }
 

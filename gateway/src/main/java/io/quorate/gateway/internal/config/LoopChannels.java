@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.quorate.gateway.internal.call.Backend;
 import io.quorate.gateway.internal.call.ClientDeadline;
+import io.quorate.gateway.internal.http.Exchange;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,6 +47,11 @@ final class LoopChannels extends Channel {
     return channels.computeIfAbsent(loop, open);
   }
 
+  /** Makes the connections that wait in backoff try again now. */
+  void reconnect() {
+    channels.values().forEach(ManagedChannel::resetConnectBackoff);
+  }
+
   void shutdown() {
     channels.values().forEach(ManagedChannel::shutdown);
   }
@@ -61,7 +67,8 @@ final class LoopChannels extends Channel {
 
   @Override
   public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
-    ManagedChannel channel = on(Optional.ofNullable(options.getOption(Backend.EVENT_LOOP)));
+    ManagedChannel channel =
+        on(Optional.ofNullable(options.getOption(Backend.EXCHANGE)).map(Exchange::eventLoop));
     return new SimpleForwardingClientCall<>(
         channel.newCall(method, ClientDeadline.hidden(options))) {
       @Override

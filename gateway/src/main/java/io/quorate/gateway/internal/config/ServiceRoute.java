@@ -1,25 +1,27 @@
 package io.quorate.gateway.internal.config;
 
 import com.google.api.HttpRule;
+import io.quorate.gateway.internal.call.CallRules;
 import io.quorate.gateway.internal.call.Canary;
 import io.quorate.gateway.internal.call.HeaderRules;
 import io.quorate.gateway.internal.guard.GuardRules;
 import io.quorate.resilience.PolicyConfig;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * A service and the way to it.
+ * The route to a gRPC service.
  *
- * @param name with its package
- * @param target as gRPC names it, such as {@code dns:///orders:8080} or {@code registry:///orders}
+ * @param name the service's name with its package
+ * @param target a gRPC target, such as {@code dns:///orders:8080} or {@code registry:///orders}
  * @param descriptors a file that {@code protoc --descriptor_set_out} has written, or {@code
- *     registry:///CONFIGURATION/ENTRY}, which holds one; else the servers are asked by reflection
- * @param isTranscoded false if it needs no descriptors, since its clients speak gRPC or gRPC-Web
- * @param policy for the calls to this target
- * @param next its new version, which gets some of the calls
- * @param guard which calls are made
- * @param rules in addition to those in the descriptors; the selector is the name of a method
+ *     registry:///CONFIGURATION/ENTRY}, which holds one; by default the servers' reflection is used
+ * @param isTranscoded false if all clients use gRPC or gRPC-Web, which need no descriptors
+ * @param next the canary
+ * @param methods the methods with settings of their own
+ * @param rules HTTP rules in addition to those in the descriptors; the selector is a method's name
+ * @param place the position in the file, for error messages
  */
 record ServiceRoute(
     String name,
@@ -31,8 +33,15 @@ record ServiceRoute(
     Optional<HeaderRules> headers,
     Optional<Next> next,
     GuardRules guard,
+    CallRules calls,
+    List<MethodRule> methods,
     List<HttpRule> rules,
     String place) {
+
+  /** Returns the access rules of the service and of its methods. */
+  Stream<GuardRules> guards() {
+    return Stream.concat(Stream.of(guard), methods.stream().map(MethodRule::guard));
+  }
 
   /** Where the new version is, and which calls it gets. */
   record Next(String target, Canary canary) {}

@@ -1,14 +1,17 @@
 package io.quorate.gateway.internal.config;
 
+import static java.util.Objects.requireNonNull;
+
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.quorate.core.time.Timers;
 import io.quorate.gateway.internal.call.ClientDeadline;
+import io.quorate.gateway.internal.call.UpstreamErrors;
 import io.quorate.gateway.internal.http.Sockets;
-import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Registry;
 import io.quorate.registry.grpc.RegistryNameResolverProvider;
 import io.quorate.resilience.Policy;
@@ -40,7 +43,7 @@ final class Upstreams implements AutoCloseable {
       String target,
       Optional<PolicyConfig> policy,
       Optional<UpstreamTls.Loaded> tls,
-      List<String> etcd,
+      Optional<RegistryAccess> etcd,
       int messageBytes) {
     /** The generated one builds method handles for all components, which delays the start. */
     @Override
@@ -48,13 +51,14 @@ final class Upstreams implements AutoCloseable {
       return target.hashCode();
     }
 
-    static Way of(String target, ServiceRoute route, GatewayFile file) {
+    static Way of(
+        String target, Optional<PolicyConfig> policy, ServiceRoute route, GatewayFile file) {
       boolean usesRegistry = target.startsWith(GatewayFile.REGISTRY);
       return new Way(
           target,
-          route.policy(),
+          policy,
           route.tls().map(UpstreamTls::load),
-          usesRegistry ? file.etcd() : List.of(),
+          usesRegistry ? file.etcd().map(RegistryAccess::load) : Optional.empty(),
           file.edge().limits().messageBytes());
     }
   }
@@ -67,15 +71,28 @@ final class Upstreams implements AutoCloseable {
 
   private static final int ANSWER_SECONDS = 5;
 
+  /**
+   * gRPC's backoff grows to two minutes and cannot be configured, so it is reset this often. With
+   * the connect timeout, no more than 4 s pass between two packets to a server that is down.
+   */
+  private static final Duration RECONNECT = Duration.ofSeconds(2);
+
+  private static final int CONNECT_MILLIS = 5_000;
+
+  /**
+   * Headers or trailers above the transport's limit close the connection with all its calls. So the
+   * limit is far above that of a single call, which {@link UpstreamErrors} enforces.
+   */
+  private static final int METADATA_BYTES_MAX = 256 << 20;
+
   private final Timers timers;
   private final MeterRegistry meters;
-  private final Map<Way, LoopChannels> channels = new HashMap<>();
+  private final Map<Way, LoopChannels> channels = new ConcurrentHashMap<>();
 
   /** Those that no route uses any more. */
   private final Set<LoopChannels> ending = ConcurrentHashMap.newKeySet();
 
-  /** By their members. They stay open: a channel that is ending may need one. */
-  private final Map<List<String>, Registry> registries = new HashMap<>();
+  private final Map<RegistryAccess, Registry> registries = new HashMap<>();
 
   /**
    * None yet.
@@ -85,10 +102,17 @@ final class Upstreams implements AutoCloseable {
   Upstreams(Timers timers, MeterRegistry meters) {
     this.timers = timers;
     this.meters = meters;
+    reconnect();
   }
 
-  private static Registry connect(List<String> members) {
-    return Registry.connect(EtcdAddress.of(members.toArray(String[]::new)));
+  private void reconnect() {
+    channels.values().forEach(LoopChannels::reconnect);
+    timers.after(RECONNECT, this::reconnect);
+  }
+
+  /** Returns the connection to a registry, which is opened on first use. */
+  Registry registry(RegistryAccess access) {
+    return registries.computeIfAbsent(access, RegistryAccess::connect);
   }
 
   Channel channel(Way way) {
@@ -98,20 +122,29 @@ final class Upstreams implements AutoCloseable {
   private LoopChannels open(Way way) {
     Optional<Policy> policy = way.policy().map(config -> Policy.of(way.target(), config));
     policy.ifPresent(each -> PolicyMeters.report(each, meters));
-    Registry registry =
-        way.etcd().isEmpty() ? null : registries.computeIfAbsent(way.etcd(), Upstreams::connect);
+    Registry registry = way.etcd().map(this::registry).orElse(null);
     return new LoopChannels(loop -> open(way, policy, registry, loop));
   }
 
   private static ManagedChannel open(
       Way way, Optional<Policy> policy, @Nullable Registry registry, Optional<EventLoop> loop) {
+    boolean isList = AddressList.isTarget(way.target());
+    String target = isList ? AddressList.URI_FOR_GRPC : way.target();
     NettyChannelBuilder builder =
         way.tls()
-            .map(tls -> tls.channel(way.target()))
-            .orElseGet(() -> NettyChannelBuilder.forTarget(way.target()).usePlaintext())
+            .map(tls -> tls.channel(target))
+            .orElseGet(() -> NettyChannelBuilder.forTarget(target).usePlaintext())
             .intercept(new ClientDeadline.Restoring())
+            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .flowControlWindow(WINDOW_BYTES)
+            .maxInboundMetadataSize(METADATA_BYTES_MAX)
             .maxInboundMessageSize(way.messageBytes());
+    if (isList) {
+      new AddressList(way.target()).installIn(builder);
+    }
+    if (policy.isPresent()) {
+      builder.intercept(UpstreamErrors.SIZE_IS_NO_FAILURE);
+    }
     loop.ifPresent(each -> Sockets.connectOn(each, builder));
     if (registry != null) {
       builder.setNameResolverArg(RegistryNameResolverProvider.REGISTRY, registry);
@@ -125,16 +158,16 @@ final class Upstreams implements AutoCloseable {
    * What an entry of a configuration in a registry holds, as base64.
    *
    * @param place {@code registry:///CONFIGURATION/ENTRY}
-   * @throws IOException if the registry does not answer
+   * @throws IOException if the registry does not respond
    * @throws IllegalArgumentException if there is no such entry
    */
-  byte[] configured(List<String> etcd, String place) throws IOException, InterruptedException {
+  byte[] configured(Optional<RegistryAccess> etcd, String place)
+      throws IOException, InterruptedException {
     String[] names =
         place.substring(GatewayFile.REGISTRY.length()).replaceFirst("^/+", "").split("/", 2);
     try {
       String entry =
-          registries
-              .computeIfAbsent(etcd, Upstreams::connect)
+          registry(etcd.orElseThrow().load())
               .configuration(names[0])
               .entries()
               .get(ANSWER_SECONDS, TimeUnit.SECONDS)
@@ -163,6 +196,19 @@ final class Upstreams implements AutoCloseable {
               }
               return isUnused;
             });
+  }
+
+  /** Closes the other connections to registries, once no replaced channel can need them. */
+  void keepRegistry(Optional<RegistryAccess> used) {
+    if (ending.isEmpty()) {
+      for (RegistryAccess each : List.copyOf(registries.keySet())) {
+        Optional<RegistryAccess> access = Optional.of(each);
+        if (!access.equals(used)
+            && channels.keySet().stream().map(Way::etcd).noneMatch(access::equals)) {
+          requireNonNull(registries.remove(each)).close();
+        }
+      }
+    }
   }
 
   private void endLater(LoopChannels unused) {

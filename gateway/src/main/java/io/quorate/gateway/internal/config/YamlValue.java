@@ -2,11 +2,16 @@ package io.quorate.gateway.internal.config;
 
 import io.quorate.gateway.GatewayConfigException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
@@ -19,20 +24,32 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/** A value of a YAML file that knows its place and its name. */
+/** A YAML value with its name and position, for error messages. */
 final class YamlValue {
+  private static final String ENV_TAG = "!env";
+
   private final Path file;
+  private final Map<String, String> environment;
   private final String name;
   private final Node node;
 
-  private YamlValue(Path file, String name, Node node) {
+  private YamlValue(Path file, Map<String, String> environment, String name, Node node) {
     this.file = file;
+    this.environment = environment;
     this.name = name;
     this.node = node;
   }
 
-  /** Reads a file. */
-  static YamlValue read(Path file) {
+  private YamlValue child(String path, Node value) {
+    return new YamlValue(file, environment, path, value);
+  }
+
+  /**
+   * Reads a file.
+   *
+   * @param environment the values for {@code !env NAME}
+   */
+  static YamlValue read(Path file, Map<String, String> environment) {
     String text = TextFile.read(file);
     try {
       Node root =
@@ -40,7 +57,7 @@ final class YamlValue {
               .composeString(text)
               .orElseThrow(
                   () -> new GatewayConfigException(file + ": is empty (expected: services)"));
-      return new YamlValue(file, "", root);
+      return new YamlValue(file, environment, "", root);
     } catch (MarkedYamlEngineException e) {
       Mark mark = e.getProblemMark().or(e::getContextMark).orElse(null);
       // A space that is none shows in the line after it.
@@ -74,16 +91,16 @@ final class YamlValue {
     }
     Map<String, YamlValue> fields = new LinkedHashMap<>();
     for (NodeTuple each : mapping.getValue()) {
-      YamlValue key = new YamlValue(file, name, each.getKeyNode());
+      YamlValue key = child(name, each.getKeyNode());
       String field = key.text();
       String path = name.isEmpty() ? field : name + "." + field;
-      YamlValue value = new YamlValue(file, path, each.getValueNode());
+      YamlValue value = child(path, each.getValueNode());
       if (!List.of(known).contains(field)) {
-        throw new YamlValue(file, path, each.getKeyNode())
+        throw child(path, each.getKeyNode())
             .problem("no such field", "one of " + String.join(", ", known));
       }
       if (fields.put(field, value) != null) {
-        throw new YamlValue(file, path, each.getKeyNode()).problem("is there twice", "once");
+        throw child(path, each.getKeyNode()).problem("is there twice", "once");
       }
     }
     return fields;
@@ -96,8 +113,8 @@ final class YamlValue {
     }
     Map<K, V> entries = new LinkedHashMap<>();
     for (NodeTuple each : mapping.getValue()) {
-      YamlValue key = new YamlValue(file, name, each.getKeyNode());
-      YamlValue value = new YamlValue(file, name + "." + key.text(), each.getValueNode());
+      YamlValue key = child(name, each.getKeyNode());
+      YamlValue value = child(name + "." + key.text(), each.getValueNode());
       if (entries.put(key.parse(names), value.parse(values)) != null) {
         throw value.problem("is there twice", "once");
       }
@@ -112,7 +129,7 @@ final class YamlValue {
     }
     List<YamlValue> items = new ArrayList<>();
     for (Node each : sequence.getValue()) {
-      items.add(new YamlValue(file, name + "[" + items.size() + "]", each));
+      items.add(child(name + "[" + items.size() + "]", each));
     }
     return items;
   }
@@ -126,11 +143,46 @@ final class YamlValue {
     return value;
   }
 
+  boolean isMapping() {
+    return node instanceof MappingNode;
+  }
+
+  private boolean isVariable() {
+    return node.getTag().getValue().equals(ENV_TAG);
+  }
+
   String text() {
-    if (node instanceof ScalarNode scalar && !scalar.getValue().isEmpty()) {
-      return scalar.getValue();
+    if (!(node instanceof ScalarNode scalar) || scalar.getValue().isEmpty()) {
+      throw wrong("text");
     }
-    throw wrong("text");
+    String text = isVariable() ? environment.get(scalar.getValue()) : scalar.getValue();
+    if (text == null || text.isEmpty()) {
+      throw wrong("an environment variable that is set and not empty");
+    }
+    return text;
+  }
+
+  /** Returns a warning for each {@code ${NAME}} in this value, which is never substituted. */
+  List<String> placeholders() {
+    List<String> warnings = new ArrayList<>();
+    Set<Node> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    Deque<Node> open = new ArrayDeque<>(List.of(node));
+    while (!open.isEmpty()) {
+      Node next = open.remove();
+      if (!seen.add(next)) {
+        continue;
+      }
+      if (next instanceof MappingNode mapping) {
+        mapping.getValue().forEach(each -> open.add(each.getValueNode()));
+      } else if (next instanceof SequenceNode sequence) {
+        open.addAll(sequence.getValue());
+      } else if (next instanceof ScalarNode scalar && scalar.getValue().contains("${")) {
+        warnings.add(
+            "%s\"%s\" is used literally (expected: !env NAME for an environment variable)"
+                .formatted(child(name, next).place(), scalar.getValue()));
+      }
+    }
+    return warnings;
   }
 
   /**
@@ -144,7 +196,13 @@ final class YamlValue {
     } catch (GatewayConfigException e) {
       throw e;
     } catch (IllegalArgumentException e) {
-      throw new GatewayConfigException(place() + name + ": " + e.getMessage());
+      String why = String.valueOf(e.getMessage());
+      if (isVariable()) {
+        // The value may be a secret, so only the rule is repeated.
+        int rule = why.lastIndexOf("(expected: ");
+        why = found() + ": its value is invalid" + (rule < 0 ? "" : " " + why.substring(rule));
+      }
+      throw new GatewayConfigException(place() + name + ": " + why);
     }
   }
 
@@ -158,8 +216,14 @@ final class YamlValue {
   }
 
   GatewayConfigException wrong(String expected) {
-    return problem(
-        node instanceof ScalarNode scalar ? "\"" + scalar.getValue() + "\"" : "no text", expected);
+    return problem(found(), expected);
+  }
+
+  private String found() {
+    if (!(node instanceof ScalarNode scalar)) {
+      return "no text";
+    }
+    return isVariable() ? ENV_TAG + " " + scalar.getValue() : "\"" + scalar.getValue() + "\"";
   }
 
   GatewayConfigException problem(String found, String expected) {

@@ -1,0 +1,31 @@
+package io.quorate.gateway.internal.call;
+
+import io.grpc.MethodDescriptor.MethodType;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The settings for the calls of a service or method.
+ *
+ * @param timeout the deadline of a call
+ * @param timesStreams whether the timeout also applies to methods that are known to stream
+ * @param heartbeat the interval of heartbeats in a quiet JSON stream
+ */
+public record CallRules(
+    Optional<Duration> timeout, boolean timesStreams, Visibility visibility, Duration heartbeat) {
+  /** No timeout, visible, and a heartbeat well within the 60 s after which most proxies give up. */
+  public static final CallRules DEFAULTS =
+      new CallRules(Optional.empty(), false, Visibility.ALL, Duration.ofSeconds(10));
+
+  /** The clients that can reach a method. */
+  public enum Visibility {
+    ALL,
+    JSON_ONLY,
+    NONE
+  }
+
+  Optional<Duration> timeoutOf(MethodType type) {
+    boolean isStream = type != MethodType.UNARY && type != MethodType.UNKNOWN;
+    return isStream && !timesStreams ? Optional.empty() : timeout;
+  }
+}

@@ -1,0 +1,187 @@
+package io.quorate.gateway.internal.call;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientStreamTracer;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.netty.handler.codec.http2.Http2Exception.HeaderListSizeException;
+import io.quorate.gateway.internal.status.FailureLog;
+import io.quorate.resilience.CallRefusedException;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the errors that arise between the gateway and a service. Their descriptions contain
+ * addresses and other internals, so they go to the log and the client gets a general one. Errors
+ * that the service itself has sent pass unchanged.
+ */
+public final class UpstreamErrors implements ClientInterceptor {
+  /**
+   * For use beneath a policy: gives the size errors of a single call a code that does not count
+   * against the service. Otherwise one client could open the circuit breaker for all.
+   */
+  public static final ClientInterceptor SIZE_IS_NO_FAILURE =
+      new ClientInterceptor() {
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(
+            MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+          return onError(
+              next.newCall(method, options),
+              (status, trailers, close) ->
+                  close.accept(
+                      trailers.containsKey(RECEIVED) || sizeError(status) == null
+                          ? status
+                          : Status.OUT_OF_RANGE
+                              .withDescription(status.getDescription())
+                              .withCause(status.getCause()),
+                      trailers));
+        }
+      };
+
+  /** Marks the trailers that have come over the wire; gRPC reports its own errors without them. */
+  private static final Metadata.Key<String> RECEIVED =
+      Metadata.Key.of("quorate-received", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final ClientStreamTracer.Factory MARKER =
+      new ClientStreamTracer.Factory() {
+        private final ClientStreamTracer tracer =
+            new ClientStreamTracer() {
+              @Override
+              public void inboundTrailers(Metadata trailers) {
+                trailers.put(RECEIVED, "");
+              }
+            };
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(
+            ClientStreamTracer.StreamInfo info, Metadata headers) {
+          return tracer;
+        }
+      };
+
+  private static final String NOT_GRPC = "HTTP status code ";
+
+  private final String target;
+  private final int trailerBytesMax;
+  private final FailureLog log = new FailureLog();
+
+  /**
+   * Creates the interceptor for one target.
+   *
+   * @param trailerBytesMax the size of the largest error details that are passed on
+   */
+  public UpstreamErrors(String target, int trailerBytesMax) {
+    this.target = target;
+    this.trailerBytesMax = trailerBytesMax;
+  }
+
+  private interface ErrorHandler {
+    void handle(Status status, Metadata trailers, BiConsumer<Status, Metadata> close);
+  }
+
+  private static <Q, A> ClientCall<Q, A> onError(ClientCall<Q, A> call, ErrorHandler handler) {
+    return new SimpleForwardingClientCall<>(call) {
+      @Override
+      public void start(Listener<A> listener, Metadata headers) {
+        super.start(
+            new SimpleForwardingClientCallListener<>(listener) {
+              @Override
+              public void onClose(Status status, Metadata trailers) {
+                if (status.isOk()) {
+                  trailers.discardAll(RECEIVED);
+                  listener.onClose(status, trailers);
+                } else {
+                  handler.handle(status, trailers, listener::onClose);
+                }
+              }
+            },
+            headers);
+      }
+    };
+  }
+
+  @Override
+  public <Q, A> ClientCall<Q, A> interceptCall(
+      MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+    return onError(
+        next.newCall(method, options.withStreamTracerFactory(MARKER)),
+        (status, trailers, close) -> {
+          Status replaced =
+              trailers.removeAll(RECEIVED) == null ? replace(status) : oversized(status, trailers);
+          if (replaced == null) {
+            close.accept(status, trailers);
+            return;
+          }
+          log.failed(method.getFullMethodName(), target, replaced.getCode(), describe(status));
+          close.accept(replaced, new Metadata());
+        });
+  }
+
+  private @Nullable Status oversized(Status status, Metadata trailers) {
+    byte[] details = trailers.get(GrpcProtocol.DETAILS);
+    int bytes = String.valueOf(status.getDescription()).length();
+    return bytes + (details == null ? 0 : details.length) <= trailerBytesMax
+        ? null
+        : status.withDescription(
+            "the service's error is left out: more than %d bytes".formatted(trailerBytesMax));
+  }
+
+  /** Returns null for a status that an interceptor of the application has chosen. */
+  private static @Nullable Status replace(Status status) {
+    Status size = sizeError(status);
+    if (size != null) {
+      return size;
+    }
+    Status plain = status.getCode().toStatus();
+    if (status.getCause() instanceof CallRefusedException refused) {
+      String reason = refused.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+      return plain.withDescription("the route's policy has rejected the call: " + reason);
+    }
+    if (String.valueOf(status.getDescription()).startsWith(NOT_GRPC)) {
+      String why = "the service's response is not gRPC";
+      return status.getCode() == Status.Code.UNAVAILABLE
+          ? plain.withDescription(why)
+          : HttpRefusal.of(502, plain, why).getStatus();
+    }
+    return switch (status.getCode()) {
+      case UNAVAILABLE -> plain.withDescription("the service is unavailable");
+      case DEADLINE_EXCEEDED -> plain.withDescription("the service did not respond in time");
+      case INTERNAL, UNKNOWN ->
+          HttpRefusal.of(502, plain, "the connection to the service has failed").getStatus();
+      default -> null;
+    };
+  }
+
+  /** gRPC has no types for these errors, only descriptions. */
+  private static @Nullable Status sizeError(Status status) {
+    String description = String.valueOf(status.getDescription());
+    if (description.contains("gRPC message exceeds maximum size")) {
+      return HttpRefusal.of(
+              502, Status.RESOURCE_EXHAUSTED, "the service's response exceeds the message limit")
+          .getStatus();
+    }
+    boolean isRequest =
+        description.startsWith(NOT_GRPC + 431)
+            || (status.getCause() instanceof HeaderListSizeException size && !size.duringDecode());
+    return isRequest
+        ? HttpRefusal.of(
+                431, Status.RESOURCE_EXHAUSTED, "the headers exceed the limit of the service")
+            .getStatus()
+        : null;
+  }
+
+  private static String describe(Status status) {
+    Throwable cause = status.getCause();
+    return status.getCode()
+        + ": "
+        + status.getDescription()
+        + (cause == null ? "" : ": " + cause.getMessage());
+  }
+}
