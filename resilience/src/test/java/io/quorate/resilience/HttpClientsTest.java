@@ -1,5 +1,6 @@
 package io.quorate.resilience;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +17,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,9 +25,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.http.ResponseEntity;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientResponseException;
+import org.springframework.web.client.RestTemplate;
+import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.reactive.function.client.WebClientResponseException;
+import reactor.core.publisher.Mono;
 
 /** The built-in classification of HTTP, with real clients and a real server. */
 @Timeout(300)
@@ -35,7 +43,10 @@ class HttpClientsTest {
     JDK_ASYNC,
     SPRING_EXCEPTION,
     SPRING_ENTITY,
-    SPRING_RESPONSE
+    SPRING_RESPONSE,
+    REST_TEMPLATE,
+    WEB_CLIENT,
+    WEB_CLIENT_ASYNC
   }
 
   private final AtomicInteger requests = new AtomicInteger();
@@ -95,6 +106,19 @@ class HttpClientsTest {
                 .call(() -> get.call().onStatus(any -> true, (in, out) -> {}).toBodilessEntity())
                 .getStatusCode()
                 .value();
+        case REST_TEMPLATE -> {
+          RestTemplate template = new RestTemplate(new JdkClientHttpRequestFactory(jdk));
+          yield under
+              .call(() -> template.getForEntity(uri(path), String.class))
+              .getStatusCode()
+              .value();
+        }
+        case WEB_CLIENT ->
+            requireNonNull(under.call(() -> reactive(path).block())).getStatusCode().value();
+        case WEB_CLIENT_ASYNC ->
+            requireNonNull(under.callAsync(() -> reactive(path).toFuture()).get())
+                .getStatusCode()
+                .value();
         case SPRING_RESPONSE -> {
           try (var response =
               under.call(() -> spring.get().uri(uri(path)).exchange((in, out) -> out, false))) {
@@ -104,7 +128,19 @@ class HttpClientsTest {
       };
     } catch (RestClientResponseException e) {
       return e.getStatusCode().value();
+    } catch (WebClientResponseException e) {
+      return e.getStatusCode().value();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof WebClientResponseException response) {
+        return response.getStatusCode().value();
+      }
+      throw e;
     }
+  }
+
+  private Mono<ResponseEntity<Void>> reactive(String path) {
+    WebClient web = WebClient.builder().clientConnector(new JdkClientHttpConnector(jdk)).build();
+    return web.get().uri(uri(path)).retrieve().toBodilessEntity();
   }
 
   @ParameterizedTest
