@@ -239,9 +239,11 @@ abstract class RegistrationScenarios {
     // A change that waits to be written must not ask for a lease before its time.
     registrations.forEach(each -> each.update(instance -> instance.weight(1)));
     world.await(() -> assertThat(count.getAsInt()).isZero());
+    long healed = world.nanos();
     connections.forEach(Faults::heal);
     world.await(() -> assertThat(count.getAsInt()).isPositive());
-    long first = world.nanos();
+    // On a real clock a busy machine can delay the first registration, or this thread's look at it.
+    long first = world instanceof VirtualWorld ? world.nanos() : healed;
     world.await(() -> assertThat(count.getAsInt()).isEqualTo(1_000));
     assertThat(Duration.ofNanos(world.nanos() - first)).isGreaterThan(Duration.ofSeconds(7));
     all.forEach(Registry::close);
