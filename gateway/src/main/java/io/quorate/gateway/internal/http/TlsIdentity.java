@@ -2,6 +2,7 @@ package io.quorate.gateway.internal.http;
 
 import io.quorate.core.tls.KeyPairs;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,36 +14,33 @@ import java.security.PublicKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A certificate with its issuers, and the key that belongs to it. */
+/** A certificate chain and the private key of its first certificate. */
 public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
-  private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]*)");
+  private static final Pattern KEY =
+      Pattern.compile("-----BEGIN (RSA |EC |ENCRYPTED )?PRIVATE KEY-----([^-]*)");
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
 
   /**
-   * Reads PEM files.
+   * Reads PEM files. The key is unencrypted, in PKCS #8, PKCS #1 (RSA) or SEC 1 (EC).
    *
-   * @throws IllegalArgumentException if one cannot be used, or only one of them has been renewed
+   * @throws IllegalArgumentException if a file is invalid, or the key is not that of the
+   *     certificate
    */
   public static TlsIdentity read(Path certificates, Path key) {
     List<X509Certificate> chain = certificates(certificates);
     try {
       PublicKey certified = chain.getFirst().getPublicKey();
-      Matcher pem = KEY.matcher(Files.readString(key, StandardCharsets.ISO_8859_1));
-      if (!pem.find()) {
-        throw new IllegalArgumentException(
-            key + ": no key in PKCS #8 (expected: what openssl pkcs8 -topk8 -nocrypt writes)");
-      }
       PrivateKey secret =
           KeyFactory.getInstance(certified.getAlgorithm())
-              .generatePrivate(
-                  new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1))));
+              .generatePrivate(new PKCS8EncodedKeySpec(pkcs8(key, certified)));
       KeyPairs.requirePair(secret, certified);
       return new TlsIdentity(chain, secret);
     } catch (IOException e) {
@@ -51,6 +49,52 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
       throw new IllegalArgumentException(
           key + ": another key (expected: that of " + certificates + ")", e);
     }
+  }
+
+  /** Returns the key of a PEM file in PKCS #8, the only encoding that the JDK parses. */
+  private static byte[] pkcs8(Path file, PublicKey certified) throws IOException {
+    Matcher pem = KEY.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+    if (!pem.find()) {
+      throw new IllegalArgumentException(
+          file + ": no private key (expected: PEM in PKCS #8, PKCS #1 or SEC 1)");
+    }
+    // An encrypted key in the older formats begins with the header Proc-Type (RFC 1421).
+    if ("ENCRYPTED ".equals(pem.group(1)) || pem.group(2).strip().equals("Proc")) {
+      throw new IllegalArgumentException(
+          file + ": an encrypted key (expected: no passphrase; openssl pkey -in FILE removes it)");
+    }
+    byte[] key;
+    try {
+      key = Base64.getMimeDecoder().decode(pem.group(2));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e);
+    }
+    if (pem.group(1) == null) {
+      return key;
+    }
+    // PKCS #8 wraps the older formats (RFC 5208 §5). Its algorithm identifier, which names the
+    // curve, is the same as the first element of the certificate's SubjectPublicKeyInfo.
+    byte[] info = certified.getEncoded();
+    int start = 2 + (info[1] < 0 ? info[1] & 0x7f : 0);
+    byte[] algorithm = Arrays.copyOfRange(info, start, start + 2 + (info[start + 1] & 0x7f));
+    byte[] version = {0x02, 0x01, 0x00};
+    return der(0x30, version, algorithm, der(0x04, key));
+  }
+
+  /** Encodes a DER element. */
+  private static byte[] der(int tag, byte[]... content) {
+    int length = Arrays.stream(content).mapToInt(part -> part.length).sum();
+    int lengthBytes = (Integer.SIZE - Integer.numberOfLeadingZeros(length) + 7) / 8;
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    out.write(tag);
+    if (length >= 0x80) {
+      out.write(0x80 | lengthBytes);
+    }
+    for (int i = Math.max(lengthBytes, 1) - 1; i >= 0; i--) {
+      out.write(length >> (8 * i));
+    }
+    Arrays.stream(content).forEach(out::writeBytes);
+    return out.toByteArray();
   }
 
   /**
@@ -83,7 +127,7 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
     }
   }
 
-  /** Without the key. */
+  /** Returns the subject, never the key. */
   @Override
   public String toString() {
     return chain.getFirst().getSubjectX500Principal().getName();
