@@ -1,5 +1,6 @@
 package io.quorate.gateway.internal.edge;
 
+import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.ipfilter.IpFilterRuleType;
 import io.netty.handler.ipfilter.IpSubnetFilterRule;
 import io.netty.util.NetUtil;
@@ -8,35 +9,51 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Knows clients by what proxies before the gateway say about them. From others such a header means
- * nothing: anyone can send it.
+ * Takes the client's address, scheme and host from the forwarding headers of trusted proxies. The
+ * same headers from any other peer are ignored, because every client can send them.
  */
 public final class Proxies implements Exchange.Handler {
-  /** As RFC 7239 has it. */
+  /** The header of RFC 7239. */
   public static final String FORWARDED = "forwarded";
 
-  /** Which headers of proxies can be read. */
-  public static final Set<String> HEADERS = Set.of(FORWARDED, "x-forwarded-for");
+  /** The supported headers for the client's address. */
+  public static final List<String> HEADERS = List.of(FORWARDED, "x-forwarded-for");
+
+  /** Some proxies report a WebSocket handshake as {@code ws} or {@code wss}. */
+  private static final Map<String, String> SCHEMES =
+      Map.of("http", "http", "https", "https", "ws", "http", "wss", "https");
+
+  private static final Pattern HOST =
+      Pattern.compile("(?:[\\w.-]{1,254}|\\[[\\p{XDigit}:.]{2,45}])(?::(\\d{1,5}))?");
 
   private final List<IpSubnetFilterRule> networks;
   private final String header;
   private final Exchange.Handler next;
 
   /**
-   * Where proxies are, and what they say.
+   * The trusted proxies.
    *
-   * @param networks addresses such as {@code 10.0.0.0/8}
-   * @param header the one that they set, whatever their client has sent
+   * @param networks their addresses, such as {@code 10.0.0.0/8}
+   * @param header the one of {@link #HEADERS} that they set or append to
    */
   public record Config(List<String> networks, String header) {}
 
-  /** Stands before another one. */
+  /**
+   * What one proxy reports about the request that it received; unvalidated, and empty if absent.
+   */
+  private record Hop(String address, String scheme, String host) {}
+
+  /** Wraps the next handler. */
   public Proxies(Config config, Exchange.Handler next) {
     this.networks = config.networks().stream().map(Proxies::network).toList();
     this.header = config.header();
@@ -44,9 +61,10 @@ public final class Proxies implements Exchange.Handler {
   }
 
   /**
-   * Reads a network, or one address.
+   * Parses a network in CIDR notation, or one address. The prefix length 0 is rejected: if every
+   * address were a trusted proxy, each client could choose its own.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the text is invalid
    */
   public static IpSubnetFilterRule network(String text) {
     String[] parts = text.split("/", 2);
@@ -58,7 +76,8 @@ public final class Proxies implements Exchange.Handler {
     }
     if (bits == 0) {
       throw new IllegalArgumentException(
-          "\"%s\" (expected: addresses such as 10.0.0.0/8)".formatted(text));
+          "\"%s\" (expected: addresses such as 10.0.0.0/8; /0 would trust every client)"
+              .formatted(text));
     }
     return new IpSubnetFilterRule(parts[0], bits, IpFilterRuleType.ACCEPT);
   }
@@ -69,45 +88,46 @@ public final class Proxies implements Exchange.Handler {
     if (!isProxy(peer)) {
       return next.handle(exchange);
     }
-    InetSocketAddress client = client(exchange.request().getAll(header), peer);
-    return next.handle(
-        new ForwardingExchange(exchange) {
-          @Override
-          public InetSocketAddress client() {
-            return client;
-          }
-        });
+    Http2Headers request = exchange.request();
+    String chain = String.join(",", request.getAll(header));
+    Proxied proxied = new Proxied(exchange);
+    for (Hop hop : header.equals(FORWARDED) ? forwarded(chain) : xForwarded(chain, request)) {
+      // A hop is trusted only if the one before it reports a trusted proxy as its peer.
+      if (!proxied.apply(hop) || !isProxy(proxied.client)) {
+        break;
+      }
+    }
+    return next.handle(proxied);
   }
 
   private boolean isProxy(InetSocketAddress address) {
     return networks.stream().anyMatch(network -> network.matches(address));
   }
 
-  /** Each proxy says where its own request came from; the last one is the nearest. */
-  private InetSocketAddress client(List<CharSequence> said, InetSocketAddress peer) {
-    String all = String.join(",", said);
-    List<String> hops = header.equals(FORWARDED) ? forwarded(all) : List.of(all.split(","));
-    InetSocketAddress client = peer;
-    for (String hop : hops.reversed()) {
-      Optional<InetSocketAddress> before = address(hop.strip());
-      if (before.isEmpty()) {
-        break;
-      }
-      client = before.get();
-      if (!isProxy(client)) {
-        break;
-      }
-    }
-    return client;
+  /**
+   * Returns the hops, nearest first. Proxies differ in whether they append to the headers for
+   * scheme and host, so only the last value of each is certain to be theirs.
+   */
+  private static List<Hop> xForwarded(String chain, Http2Headers request) {
+    String scheme = last(request.getAll("x-forwarded-proto"));
+    String host = last(request.getAll("x-forwarded-host"));
+    return List.of(chain.split(",", -1)).reversed().stream()
+        .map(address -> new Hop(address.strip(), scheme, host))
+        .toList();
+  }
+
+  private static String last(List<CharSequence> lines) {
+    String line = lines.isEmpty() ? "" : lines.getLast().toString();
+    return line.substring(line.lastIndexOf(',') + 1).strip();
   }
 
   /**
-   * The {@code for=} of each element. Text in quotes can hold anything. It is read from the end,
-   * which the proxies have written: a quote that a client leaves open cannot hide that.
+   * Returns the hops, nearest first. The text is parsed from its end, which the proxies wrote, so
+   * that a quote that a client leaves open cannot hide their elements.
    */
-  private static List<String> forwarded(String text) {
-    List<String> hops = new ArrayList<>();
-    String hop = "";
+  private static List<Hop> forwarded(String text) {
+    List<Hop> hops = new ArrayList<>();
+    Map<String, String> pairs = new HashMap<>();
     boolean isQuoted = false;
     int end = text.length();
     for (int i = end - 1; i >= -1; i--) {
@@ -115,21 +135,77 @@ public final class Proxies implements Exchange.Handler {
       if (c == '"') {
         isQuoted = !isQuoted || (i > 0 && text.charAt(i - 1) == '\\');
       } else if (!isQuoted && (c == ',' || c == ';')) {
-        String pair = text.substring(i + 1, end).strip();
+        String[] pair = text.substring(i + 1, end).strip().split("=", 2);
         end = i;
-        if (pair.toLowerCase(Locale.ROOT).startsWith("for=")) {
-          hop = pair.substring(4).replace("\"", "");
+        if (pair.length == 2) {
+          pairs.put(pair[0].toLowerCase(Locale.ROOT), pair[1].replace("\"", ""));
         }
         if (c == ',') {
-          hops.add(hop);
-          hop = "";
+          hops.add(
+              new Hop(
+                  pairs.getOrDefault("for", ""),
+                  pairs.getOrDefault("proto", ""),
+                  pairs.getOrDefault("host", "")));
+          pairs = new HashMap<>();
         }
       }
     }
-    return hops.reversed();
+    return hops;
   }
 
-  /** An address, perhaps with a port; proxies may also say that they do not know it. */
+  /** An exchange as the outermost trusted proxy received it. */
+  private static final class Proxied extends ForwardingExchange {
+    private final InetSocketAddress proxy;
+    private InetSocketAddress client;
+    private CharSequence scheme;
+    private @Nullable CharSequence host;
+
+    Proxied(Exchange exchange) {
+      super(exchange);
+      this.proxy = exchange.client();
+      this.client = proxy;
+      this.scheme = exchange.scheme();
+      this.host = exchange.host();
+    }
+
+    /** Takes the valid values of a hop, and returns whether its address is one of them. */
+    boolean apply(Hop hop) {
+      String reported = SCHEMES.get(hop.scheme.toLowerCase(Locale.ROOT));
+      if (reported != null) {
+        scheme = reported;
+      }
+      Matcher parts = HOST.matcher(hop.host);
+      if (parts.matches()
+          && (parts.group(1) == null || Integer.parseInt(parts.group(1)) <= 65_535)) {
+        host = hop.host;
+      }
+      Optional<InetSocketAddress> address = address(hop.address);
+      client = address.orElse(client);
+      return address.isPresent();
+    }
+
+    @Override
+    public InetSocketAddress client() {
+      return client;
+    }
+
+    @Override
+    public CharSequence scheme() {
+      return scheme;
+    }
+
+    @Override
+    public @Nullable CharSequence host() {
+      return host;
+    }
+
+    @Override
+    public InetSocketAddress trustedProxy() {
+      return proxy;
+    }
+  }
+
+  /** Parses an address with an optional port; empty for {@code unknown} and obfuscated names. */
   private static Optional<InetSocketAddress> address(String text) {
     int bracket = text.indexOf(']');
     int colon = text.indexOf(':');
