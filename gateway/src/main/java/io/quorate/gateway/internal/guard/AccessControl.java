@@ -2,14 +2,9 @@ package io.quorate.gateway.internal.guard;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.util.Durations;
 import com.google.rpc.Code;
-import com.google.rpc.RetryInfo;
 import io.grpc.Metadata;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.status.PercentText;
 import io.quorate.resilience.Importance;
@@ -20,19 +15,29 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates and rate-limits the calls to one service, and passes the caller's name on to it.
+ * Authenticates, authorizes and rate-limits calls by one set of rules, and passes the caller's name
+ * on to the service. Thread-safe.
  */
 public final class AccessControl {
-  private static final Metadata.Key<String> API_KEY = key("x-api-key");
-  private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
+  /** The request header for an API key. */
+  public static final Metadata.Key<String> API_KEY = key("x-api-key");
+
+  /** The request header for a bearer token. */
+  public static final Metadata.Key<String> AUTHORIZATION = key("authorization");
+
+  /** The trailer of a rejection that HTTP clients get as a response header. */
+  public static final Metadata.Key<String> CHALLENGE = key("www-authenticate");
+
   private static final String BEARER = "Bearer ";
 
   /** Only the gateway can set these headers: their prefix is stripped from incoming requests. */
@@ -40,30 +45,28 @@ public final class AccessControl {
 
   private static final Metadata.Key<String> IMPORTANCE = key("quorate-importance");
 
+  private final CompletableFuture<Void> admitted = CompletableFuture.completedFuture(null);
   private final GuardRules rules;
+  private final @Nullable String importance;
   private final @Nullable TokenVerifier tokens;
   private final @Nullable RateLimiter limiter;
 
   /** Created by {@link Guards}. */
-  AccessControl(GuardRules rules, @Nullable TokenVerifier tokens) {
+  AccessControl(GuardRules rules, @Nullable TokenVerifier tokens, @Nullable RateLimiter limiter) {
     this.rules = rules;
+    this.importance =
+        rules.importance().map(each -> each.name().toLowerCase(Locale.ROOT)).orElse(null);
     this.tokens = tokens;
-    this.limiter =
-        rules
-            .limit()
-            .map(limit -> RateLimiter.of(limit.calls(), limit.period(), limit.calls()))
-            .orElse(null);
+    this.limiter = limiter;
   }
 
   private static Metadata.Key<String> key(String name) {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  /** Returns the error for a caller that could not be authenticated. */
-  static StatusRuntimeException unknown(String why) {
-    Metadata trailers = new Metadata();
-    trailers.put(key("www-authenticate"), "Bearer");
-    return Status.UNAUTHENTICATED.withDescription(why).asRuntimeException(trailers);
+  /** Returns the rules that are enforced. */
+  public GuardRules rules() {
+    return rules;
   }
 
   /** Returns the priority that is passed to the service and to its policy. */
@@ -72,52 +75,65 @@ public final class AccessControl {
   }
 
   /**
-   * Admits a call, or fails with a {@link StatusRuntimeException}.
+   * Admits a call, or fails with a {@link StatusRuntimeException}. Must be called on the exchange's
+   * event loop. The result is already complete unless a token has to be verified.
    *
    * @param headers the upstream request's headers, to which the caller's name is added
    */
   public CompletableFuture<Void> check(Exchange exchange, Metadata headers) {
-    rules
-        .importance()
-        .ifPresent(value -> headers.put(IMPORTANCE, value.name().toLowerCase(Locale.ROOT)));
-    return caller(exchange, headers).thenAccept(caller -> admit(exchange, caller, headers));
-  }
-
-  private CompletableFuture<String> caller(Exchange exchange, Metadata headers) {
+    if (importance != null) {
+      headers.put(IMPORTANCE, importance);
+    }
     String key = rules.callers().keys().isEmpty() ? null : headers.get(API_KEY);
     if (key != null) {
       headers.discardAll(API_KEY); // The key is a secret between caller and gateway.
     }
-    if (rules.isPublic() || !rules.callers().areKnown()) {
-      return CompletableFuture.completedFuture(
-          exchange.certificate().map(each -> "certificate:" + CertificateName.of(each)).orElse(""));
+    try {
+      if (!rules.needsCaller()) {
+        admit(exchange, byCertificate(exchange), headers);
+        return admitted;
+      }
+      String authorization = headers.get(AUTHORIZATION);
+      if (tokens != null && authorization != null) {
+        // The service must see only the token that is verified here.
+        headers.discardAll(AUTHORIZATION);
+        headers.put(AUTHORIZATION, authorization);
+        return byToken(tokens, authorization)
+            .thenAcceptAsync(caller -> admit(exchange, caller, headers), exchange.eventLoop());
+      }
+      admit(exchange, byKey(key), headers);
+      return admitted;
+    } catch (StatusRuntimeException refusal) {
+      return CompletableFuture.failedFuture(refusal);
     }
-    String authorization = headers.get(AUTHORIZATION);
-    if (tokens != null && authorization != null) {
-      // The service must see only the token that is verified here.
-      headers.discardAll(AUTHORIZATION);
-      headers.put(AUTHORIZATION, authorization);
-      return byToken(tokens, authorization);
-    }
-    if (key == null) {
-      return CompletableFuture.failedFuture(
-          unknown("caller: not known (expected: " + expected() + ")"));
-    }
-    String name = rules.callers().keys().get(sha256(key));
-    return name == null
-        ? CompletableFuture.failedFuture(unknown(API_KEY.name() + ": not known"))
-        : CompletableFuture.completedFuture("key:" + name);
   }
 
-  private CompletableFuture<String> byToken(TokenVerifier verifier, String authorization) {
+  private static @Nullable Caller byCertificate(Exchange exchange) {
+    X509Certificate certificate = exchange.certificate().orElse(null);
+    return certificate == null
+        ? null
+        : new Caller("certificate:" + CertificateName.of(certificate), Set.of());
+  }
+
+  private static CompletableFuture<Caller> byToken(TokenVerifier verifier, String authorization) {
     if (!authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-      return CompletableFuture.failedFuture(
-          unknown("authorization: no token (expected: " + BEARER + "TOKEN)"));
+      throw Refusals.unauthenticated("authorization: no token (expected: " + BEARER + "TOKEN)");
     }
     String token = authorization.substring(BEARER.length()).strip();
     return CompletableFuture.supplyAsync(
-        () -> "token:" + verifier.subject(token),
+        () -> verifier.verify(token),
         task -> Thread.ofVirtual().name("quorate-gateway-token").start(task));
+  }
+
+  private Caller byKey(@Nullable String key) {
+    if (key == null) {
+      throw Refusals.unauthenticated("caller: not known (expected: " + expected() + ")");
+    }
+    Caller caller = rules.callers().keys().get(sha256(key));
+    if (caller == null) {
+      throw Refusals.unauthenticated(API_KEY.name() + ": not known");
+    }
+    return caller;
   }
 
   private String expected() {
@@ -125,7 +141,7 @@ public final class AccessControl {
     if (tokens == null) {
       return API_KEY.name();
     }
-    return rules.callers().keys().isEmpty() ? token : token + ", or " + API_KEY.name();
+    return rules.callers().acceptsKeys() ? token + ", or " + API_KEY.name() : token;
   }
 
   private static String sha256(String text) {
@@ -137,28 +153,23 @@ public final class AccessControl {
     }
   }
 
-  private void admit(Exchange exchange, String caller, Metadata headers) {
-    if (!caller.isEmpty()) {
-      headers.put(CALLER, PercentText.encode(caller));
+  private void admit(Exchange exchange, @Nullable Caller caller, Metadata headers) {
+    if (caller != null) {
+      exchange.authenticated(caller.name());
+      if (!caller.scopes().containsAll(rules.scopes())) {
+        throw Refusals.insufficientScope(rules.scopes());
+      }
+      headers.put(CALLER, PercentText.encode(caller.name()));
     }
     if (limiter == null) {
       return;
     }
     RateLimitDecision decision =
-        limiter.decide(caller.isEmpty() ? address(exchange.client()) : caller, 1);
+        limiter.decide(caller == null ? address(exchange.client()) : caller.name(), 1);
     if (!decision.isAllowed()) {
-      Rate limit = rules.limit().orElseThrow();
-      throw StatusProto.toStatusRuntimeException(
-          com.google.rpc.Status.newBuilder()
-              .setCode(Code.RESOURCE_EXHAUSTED_VALUE)
-              .setMessage(
-                  "more than %d calls in %d s".formatted(limit.calls(), limit.period().toSeconds()))
-              .addDetails(
-                  Any.pack(
-                      RetryInfo.newBuilder()
-                          .setRetryDelay(Durations.fromNanos(decision.retryAfter().toNanos()))
-                          .build()))
-              .build());
+      Rate rate = rules.limit().orElseThrow().rate();
+      String why = "more than %d calls in %d s".formatted(rate.calls(), rate.period().toSeconds());
+      throw Refusals.retryAfter(Code.RESOURCE_EXHAUSTED, why, decision.retryAfter());
     }
   }
 

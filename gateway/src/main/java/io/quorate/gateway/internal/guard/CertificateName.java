@@ -5,14 +5,14 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 
-/** The name of whom a certificate belongs to. */
+/** The caller's name in a client certificate. */
 final class CertificateName {
-  /** Kinds of alternative names (RFC 5280 §4.2.1.6): a URI, a host, an address of e-mail. */
+  /** Subject alternative names (RFC 5280 §4.2.1.6) by preference: URI, DNS name, email address. */
   private static final List<Integer> KINDS = List.of(6, 2, 1);
 
   private CertificateName() {}
 
-  /** The most telling of its alternative names, or else its subject. */
+  /** Returns the preferred subject alternative name, or the subject if there is none. */
   static String of(X509Certificate certificate) {
     Collection<List<?>> names;
     try {

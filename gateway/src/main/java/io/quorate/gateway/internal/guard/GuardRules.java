@@ -1,30 +1,51 @@
 package io.quorate.gateway.internal.guard;
 
 import io.quorate.resilience.Importance;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * What holds for the calls of one service.
+ * The access rules of a route, or of one of its methods or paths.
  *
- * @param callers by what they are known
- * @param isPublic whether they need not
- * @param limit of each caller; one that is not known has the limit of its address
- * @param importance that the service is told
+ * @param name unique among all routes and their rules
+ * @param isPublic whether calls need no credentials
+ * @param scopes the scopes that a caller must all have; empty unless {@link #needsCaller}
+ * @param limit the rate limit per caller, or per address for anonymous calls
+ * @param importance the priority that is passed to the service
  */
 public record GuardRules(
-    String service,
+    String name,
     Callers callers,
     boolean isPublic,
-    Optional<Rate> limit,
+    List<String> scopes,
+    Optional<Limit> limit,
     Optional<Importance> importance) {
-  /** Nothing is asked, and nothing refused. */
-  public static GuardRules none(String service) {
-    return new GuardRules(service, Callers.UNKNOWN, true, Optional.empty(), Optional.empty());
+
+  /**
+   * A rate limit. Rules with equal limits share their token buckets.
+   *
+   * @param owner the name of the route or rule that declares it
+   */
+  public record Limit(String owner, Rate rate) {}
+
+  /** Returns rules that admit every call. */
+  public static GuardRules none(String name) {
+    return open(name, Callers.UNKNOWN);
+  }
+
+  /** Returns public rules, from which stricter ones for these callers can be derived. */
+  public static GuardRules open(String name, Callers callers) {
+    return new GuardRules(name, callers, true, List.of(), Optional.empty(), Optional.empty());
+  }
+
+  /** Returns whether calls without a valid token or API key are rejected. */
+  public boolean needsCaller() {
+    return !isPublic && callers.areRequired();
   }
 
   /** The generated one builds method handles for all components, which delays the start. */
   @Override
   public int hashCode() {
-    return service.hashCode();
+    return name.hashCode();
   }
 }

@@ -1,43 +1,51 @@
 package io.quorate.gateway.internal.guard;
 
+import io.quorate.gateway.internal.guard.GuardRules.Limit;
+import io.quorate.resilience.RateLimiter;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
- * The guards in force. After a change, services whose rules are the same keep theirs, with what it
- * has counted. One thread at a time.
+ * Creates access controls, and owns the state that they share and that survives a reload: token
+ * buckets and the cached keys of issuers. Not thread-safe.
  */
 public final class Guards {
-  private final Map<GuardRules, AccessControl> guards = new HashMap<>();
-
-  /** Shared by services, with the keys that have been read. */
-  private final Map<TokenIssuer, TokenVerifier> verifiers = new HashMap<>();
+  private final Map<Limit, RateLimiter> limiters = new HashMap<>();
+  private final Map<TokenIssuer, IssuerKeys> keys = new HashMap<>();
 
   /**
-   * The guard for these rules.
+   * Returns an access control that enforces these rules.
    *
-   * @throws IllegalArgumentException if the keys of an issuer are in a file that cannot be used
+   * @throws IllegalArgumentException if an issuer's key file or URL is invalid
    */
   public AccessControl of(GuardRules rules) {
-    TokenVerifier tokens =
-        rules
-            .callers()
-            .tokens()
-            .map(issuer -> verifiers.computeIfAbsent(issuer, TokenVerifier::new))
-            .orElse(null);
-    return guards.computeIfAbsent(rules, missing -> new AccessControl(missing, tokens));
+    Map<TokenIssuer, IssuerKeys> issuers = new HashMap<>();
+    for (TokenIssuer issuer : rules.callers().issuers()) {
+      issuers.put(issuer, keys.computeIfAbsent(issuer, IssuerKeys::of));
+    }
+    return new AccessControl(
+        rules,
+        issuers.isEmpty() ? null : new TokenVerifier(issuers),
+        rules.limit().map(this::limiter).orElse(null));
   }
 
-  /** Forgets all others. */
+  private RateLimiter limiter(Limit limit) {
+    Rate rate = limit.rate();
+    return limiters.computeIfAbsent(
+        limit, missing -> RateLimiter.of(rate.calls(), rate.period(), rate.calls()));
+  }
+
+  /** Discards the state that none of these rules uses. */
   public void keep(Set<GuardRules> used) {
-    guards.keySet().retainAll(used);
-    verifiers
-        .keySet()
-        .retainAll(
-            used.stream()
-                .flatMap(rules -> rules.callers().tokens().stream())
-                .collect(Collectors.toSet()));
+    Set<Limit> limits = new HashSet<>();
+    Set<TokenIssuer> issuers = new HashSet<>();
+    for (GuardRules rules : used) {
+      rules.limit().ifPresent(limits::add);
+      issuers.addAll(rules.callers().issuers());
+    }
+    limiters.keySet().retainAll(limits);
+    keys.keySet().retainAll(issuers);
   }
 }

@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How often a caller may call: so many times at once, and as many again within each period. */
+/** A token bucket that holds {@code calls} tokens and refills completely within {@code period}. */
 public record Rate(int calls, Duration period) {
   private static final Pattern TEXT = Pattern.compile("([1-9]\\d{0,5})/(s|min|h)");
   private static final Map<String, Duration> PERIODS =
       Map.of("s", Duration.ofSeconds(1), "min", Duration.ofMinutes(1), "h", Duration.ofHours(1));
 
   /**
-   * Reads {@code 100/s}.
+   * Parses a rate such as {@code 100/s}.
    *
-   * @throws IllegalArgumentException if it is something else
+   * @throws IllegalArgumentException if the text is invalid
    */
   public static Rate parse(String text) {
     Matcher parts = TEXT.matcher(text);

@@ -1,10 +1,15 @@
 package io.quorate.gateway.internal.guard;
 
+import java.util.Set;
+
 /**
- * Who issues tokens that count.
+ * A trusted issuer of tokens.
  *
- * @param name what its tokens say as {@code iss}
- * @param audience what they say as {@code aud}: that they are meant for this gateway
- * @param keys where its public keys are, as a JSON Web Key Set: a URL or a file
+ * @param name the required {@code iss} claim
+ * @param audiences the accepted values of the {@code aud} claim
+ * @param keys the URL or file of its JSON Web Key Set
  */
-public record TokenIssuer(String name, String audience, String keys) {}
+public record TokenIssuer(String name, Set<String> audiences, String keys) {
+  /** Separates issuer and subject in a caller's name; OpenID Connect forbids it in an issuer. */
+  public static final String SEPARATOR = "#";
+}

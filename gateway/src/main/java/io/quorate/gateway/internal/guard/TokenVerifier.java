@@ -1,142 +1,164 @@
 package io.quorate.gateway.internal.guard;
 
 import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.source.JWKSetCacheRefreshEvaluator;
-import com.nimbusds.jose.jwk.source.JWKSetSource;
-import com.nimbusds.jose.jwk.source.JWKSetUnavailableException;
-import com.nimbusds.jose.jwk.source.JWKSource;
-import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
-import com.nimbusds.jose.jwk.source.RateLimitReachedException;
-import com.nimbusds.jose.proc.BadJOSEException;
-import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
-import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKMatcher;
+import com.nimbusds.jose.jwk.OctetKeyPair;
+import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.proc.SecurityContext;
-import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
-import com.nimbusds.jwt.proc.DefaultJWTProcessor;
-import io.grpc.Status;
-import java.io.IOException;
-import java.net.MalformedURLException;
-import java.net.URI;
-import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.Signature;
+import java.security.spec.X509EncodedKeySpec;
 import java.text.ParseException;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * Reads the tokens of an issuer (RFC 7519). Its keys are asked for when a token names one that is
- * not known, and every five minutes; if they cannot be had, those from before hold for hours.
- */
+/** Verifies signed JSON Web Tokens (RFC 7519, RFC 9068) of trusted issuers. Thread-safe. */
 final class TokenVerifier {
-  private static final Logger LOG = LoggerFactory.getLogger(TokenVerifier.class);
-  private static final int TIMEOUT_MILLIS = 2_000;
-  private static final int KEYS_BYTES_MAX = 1 << 20;
+  /** Only asymmetric algorithms: with a shared secret, the gateway could issue tokens itself. */
+  private static final Set<String> ALGORITHMS =
+      Set.of(
+          "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA",
+          "Ed25519");
 
-  /** Algorithms with a public key: a secret that both sides know would be in this process. */
-  private static final Set<JWSAlgorithm> ALGORITHMS = new HashSet<>();
+  /** The prefix {@code application/} is optional (RFC 7515 §4.1.9). */
+  private static final Set<String> TYPES =
+      Set.of("jwt", "at+jwt", "application/jwt", "application/at+jwt");
 
-  static {
-    ALGORITHMS.addAll(JWSAlgorithm.Family.RSA);
-    ALGORITHMS.addAll(JWSAlgorithm.Family.EC);
-    ALGORITHMS.remove(JWSAlgorithm.ES256K); // Not in the JDK any more.
-  }
-
-  private final TokenIssuer issuer;
-  private final AtomicBoolean areKeysAway = new AtomicBoolean();
-  private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
+  /** The DER of a SubjectPublicKeyInfo up to the 32 bytes of an Ed25519 key (RFC 8410 §4). */
+  private static final String ED25519_PREFIX = "302a300506032b6570032100";
 
   /**
-   * A verifier.
+   * What verifies the tokens of one issuer.
    *
-   * @throws IllegalArgumentException if the keys are in a file that cannot be used
+   * @param prefix precedes the subject in a caller's name
    */
-  TokenVerifier(TokenIssuer issuer) {
-    this.issuer = issuer;
-    processor.setJWSTypeVerifier(
-        new DefaultJOSEObjectTypeVerifier<>(
-            JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
-    processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, keys(issuer.keys())));
-    processor.setJWTClaimsSetVerifier(
-        new DefaultJWTClaimsVerifier<>(
-            issuer.audience(),
-            new JWTClaimsSet.Builder().issuer(issuer.name()).build(),
-            Set.of("exp", "sub")));
-  }
+  private record Trusted(
+      IssuerKeys keys, DefaultJWTClaimsVerifier<SecurityContext> claims, String prefix) {}
 
-  private static JWKSource<SecurityContext> keys(String place) {
-    JWKSourceBuilder<SecurityContext> source;
-    if (place.startsWith("https:") || place.startsWith("http:")) {
-      try {
-        source =
-            JWKSourceBuilder.create(
-                URI.create(place).toURL(),
-                new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS, KEYS_BYTES_MAX));
-      } catch (MalformedURLException e) {
-        throw new IllegalArgumentException(place + ": " + e.getMessage(), e);
-      }
-    } else {
-      KeyFile file = new KeyFile(Path.of(place));
-      file.read();
-      source = JWKSourceBuilder.create(file);
-    }
-    return source.refreshAheadCache(false).retrying(true).outageTolerant(true).build();
-  }
+  private final Map<String, Trusted> issuers = new HashMap<>();
 
-  /** Keys that somebody has put into a file. */
-  private record KeyFile(Path path) implements JWKSetSource<SecurityContext> {
-    JWKSet read() {
-      try {
-        return JWKSet.load(path.toFile());
-      } catch (IOException | ParseException e) {
-        throw new IllegalArgumentException(path + ": no JSON Web Key Set: " + e.getMessage(), e);
-      }
-    }
-
-    @Override
-    public JWKSet getJWKSet(
-        JWKSetCacheRefreshEvaluator evaluator, long time, @Nullable SecurityContext context)
-        throws JWKSetUnavailableException {
-      try {
-        return read();
-      } catch (IllegalArgumentException e) {
-        throw new JWKSetUnavailableException(e.getMessage(), e);
-      }
-    }
-
-    @Override
-    public void close() {}
+  TokenVerifier(Map<TokenIssuer, IssuerKeys> trusted) {
+    trusted.forEach(
+        (issuer, keys) -> {
+          // Nimbus calls contains(null), which immutable sets reject.
+          Set<String> audiences = new HashSet<>(issuer.audiences());
+          var claims = new DefaultJWTClaimsVerifier<>(audiences, null, null, null);
+          // A subject is unique only within its issuer.
+          String realm = trusted.size() == 1 ? "" : issuer.name() + TokenIssuer.SEPARATOR;
+          issuers.put(issuer.name(), new Trusted(keys, claims, "token:" + realm));
+        });
   }
 
   /**
-   * Who a token was issued to. May wait for the issuer's keys.
+   * Returns the caller that a token identifies; may block to fetch the issuer's keys.
    *
-   * @throws io.grpc.StatusRuntimeException if it does not count
+   * @throws io.grpc.StatusRuntimeException {@code UNAUTHENTICATED} if the token is invalid, {@code
+   *     UNAVAILABLE} if its key cannot be fetched
    */
-  String subject(String token) {
+  Caller verify(String token) {
     try {
-      String subject = processor.process(token, null).getSubject();
-      areKeysAway.set(false);
-      return subject;
-    } catch (ParseException | BadJOSEException e) {
-      throw AccessControl.unknown("token: " + e.getMessage());
-    } catch (RateLimitReachedException e) {
-      // The issuer has just been asked, and did not know the key.
-      throw AccessControl.unknown("token: its key is not known");
-    } catch (JOSEException e) {
-      if (!areKeysAway.getAndSet(true)) {
-        LOG.error("gateway.keys.failed issuer={}", issuer.name(), e);
+      SignedJWT jwt = parse(token);
+      JWTClaimsSet claims = jwt.getJWTClaimsSet();
+      Trusted issuer = issuers.get(claims.getIssuer());
+      if (issuer == null) {
+        throw Refusals.invalidToken("its issuer is not trusted");
       }
-      throw Status.UNAVAILABLE
-          .withDescription("the keys of " + issuer.name() + " cannot be read")
-          .asRuntimeException();
+      requireSignature(jwt, issuer.keys);
+      issuer.claims.verify(claims, null);
+      String subject = claims.getSubject();
+      // Nimbus's check of required claims would accept the value null.
+      if (subject == null || subject.isEmpty() || claims.getExpirationTime() == null) {
+        throw Refusals.invalidToken("a claim is missing (expected: sub and exp)");
+      }
+      return new Caller(issuer.prefix + subject, scopes(claims));
+    } catch (ParseException | BadJWTException e) {
+      throw Refusals.invalidToken(String.valueOf(e.getMessage()));
     }
+  }
+
+  private static SignedJWT parse(String token) throws ParseException {
+    try {
+      return SignedJWT.parse(token);
+    } catch (RuntimeException e) {
+      // Nimbus throws unchecked exceptions for some malformed headers, such as null.
+      throw Refusals.invalidToken("malformed header");
+    }
+  }
+
+  private static void requireSignature(SignedJWT jwt, IssuerKeys keys) {
+    JWSHeader header = jwt.getHeader();
+    if (header.getType() != null
+        && !TYPES.contains(header.getType().getType().toLowerCase(Locale.ROOT))) {
+      throw Refusals.invalidToken("unsupported typ (expected: JWT or at+jwt)");
+    }
+    JWSAlgorithm algorithm = header.getAlgorithm();
+    if (!ALGORITHMS.contains(algorithm.getName())) {
+      throw Refusals.invalidToken("unsupported alg (expected: RSA, ECDSA or EdDSA)");
+    }
+    if (header.getCriticalParams() != null) {
+      throw Refusals.invalidToken("unsupported crit (expected: no critical extensions)");
+    }
+    List<JWK> candidates = keys.find(JWKMatcher.forJWSHeader(header));
+    if (candidates.isEmpty()) {
+      throw Refusals.invalidToken("its key is not known");
+    }
+    if (candidates.stream().noneMatch(key -> isSignedBy(jwt, key))) {
+      throw Refusals.invalidToken("invalid signature");
+    }
+  }
+
+  private static boolean isSignedBy(SignedJWT jwt, JWK key) {
+    try {
+      return switch (key) {
+        case RSAKey rsa -> jwt.verify(new RSASSAVerifier(rsa));
+        case ECKey ec -> jwt.verify(new ECDSAVerifier(ec));
+        case OctetKeyPair pair when pair.getCurve().equals(Curve.Ed25519) -> ed25519(jwt, pair);
+        default -> false;
+      };
+    } catch (JOSEException | GeneralSecurityException e) {
+      return false; // The signature is malformed, or its algorithm does not fit the key's curve.
+    }
+  }
+
+  /** Uses the JDK, because Nimbus's verifier would need Google Tink. */
+  private static boolean ed25519(SignedJWT jwt, OctetKeyPair key) throws GeneralSecurityException {
+    HexFormat hex = HexFormat.of();
+    byte[] encoded = hex.parseHex(ED25519_PREFIX + hex.formatHex(key.getDecodedX()));
+    Signature signature = Signature.getInstance("Ed25519");
+    signature.initVerify(
+        KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(encoded)));
+    signature.update(jwt.getSigningInput());
+    return signature.verify(jwt.getSignature().decode());
+  }
+
+  /** RFC 9068 uses {@code scope}, some issuers {@code scp}; either is text or a list. */
+  private static Set<String> scopes(JWTClaimsSet claims) {
+    Set<String> scopes = new HashSet<>();
+    for (String name : List.of("scope", "scp")) {
+      Object claim = claims.getClaim(name);
+      if (claim instanceof String text) {
+        scopes.addAll(List.of(text.split(" ", -1)));
+      } else if (claim instanceof List<?> list) {
+        list.stream().filter(String.class::isInstance).map(String.class::cast).forEach(scopes::add);
+      }
+    }
+    return scopes;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Which calls are made: {@link io.quorate.gateway.internal.guard.AccessControl} asks who the caller
- * is, and whether it has called too often.
+ * Authentication, scopes and rate limits. {@link io.quorate.gateway.internal.guard.Guards} creates
+ * an {@link io.quorate.gateway.internal.guard.AccessControl} for each route and rule.
  */
 @NullMarked
 package io.quorate.gateway.internal.guard;

@@ -1,0 +1,176 @@
+package io.quorate.gateway.internal.guard;
+
+import com.google.rpc.Code;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKMatcher;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.util.DefaultResourceRetriever;
+import io.quorate.core.time.Ticker;
+import java.io.File;
+import java.io.IOException;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URL;
+import java.text.ParseException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A cache of one issuer's public keys. They are fetched on first use, when they are older than
+ * {@link #REFRESH}, and when a token names an unknown key. Concurrent callers share one fetch.
+ *
+ * <p>Nimbus's own cache is not used because its rate limiter does not distinguish an unknown key
+ * from an unavailable issuer. Thread-safe.
+ */
+final class IssuerKeys {
+  static final Duration REFRESH = Duration.ofMinutes(5);
+
+  /** How long cached keys are trusted while they cannot be refreshed. */
+  static final Duration EXPIRY = Duration.ofHours(1);
+
+  /** The minimum interval between fetches that an outage or unknown keys cause. */
+  static final Duration RETRY = Duration.ofSeconds(2);
+
+  private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
+  private static final int SOCKET_TIMEOUT_MILLIS = 2_000;
+  private static final int FETCH_TIMEOUT_SECONDS = 10;
+  private static final int BYTES_MAX = 1 << 20;
+
+  /**
+   * The result of the last successful fetch.
+   *
+   * @param isFailing whether a later fetch has failed
+   */
+  private record Cached(List<JWK> keys, long fetchedNanos, boolean isFailing) {}
+
+  private final String issuer;
+  private final Callable<JWKSet> source;
+  private final Ticker ticker;
+  private volatile Cached cached;
+
+  // The lock guards the two fields after it.
+  private final ReentrantLock lock = new ReentrantLock();
+  private CompletableFuture<Cached> fetch;
+  private long nextFetchNanos;
+
+  IssuerKeys(String issuer, Callable<JWKSet> source, Ticker ticker) {
+    this.issuer = issuer;
+    this.source = source;
+    this.ticker = ticker;
+    this.nextFetchNanos = ticker.nanos();
+    this.cached = new Cached(List.of(), nextFetchNanos - EXPIRY.toNanos(), false);
+    this.fetch = CompletableFuture.completedFuture(cached);
+  }
+
+  /**
+   * Returns an empty cache. A key file is validated immediately; a URL is not contacted yet.
+   *
+   * @throws IllegalArgumentException if the file or the URL is invalid
+   */
+  static IssuerKeys of(TokenIssuer issuer) {
+    String place = issuer.keys();
+    try {
+      Callable<JWKSet> source;
+      if (place.startsWith("https:") || place.startsWith("http:")) {
+        URL url = URI.create(place).toURL();
+        var http =
+            new DefaultResourceRetriever(SOCKET_TIMEOUT_MILLIS, SOCKET_TIMEOUT_MILLIS, BYTES_MAX);
+        source = () -> JWKSet.parse(http.retrieveResource(url).getContent());
+      } else {
+        var unused = JWKSet.load(new File(place));
+        source = () -> JWKSet.load(new File(place));
+      }
+      return new IssuerKeys(issuer.name(), source, Ticker.system());
+    } catch (MalformedURLException e) {
+      throw new IllegalArgumentException(place + ": " + e.getMessage() + " (expected: a URL)", e);
+    } catch (IOException | ParseException e) {
+      throw new IllegalArgumentException(place + ": no JSON Web Key Set: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns the matching keys; may block for a fetch. The result is empty only if the last fetch
+   * succeeded.
+   *
+   * @throws io.grpc.StatusRuntimeException {@code UNAVAILABLE} if no usable key is cached and the
+   *     last fetch failed
+   */
+  List<JWK> find(JWKMatcher matcher) {
+    Cached seen = cached;
+    List<JWK> found = select(seen, matcher);
+    if (!found.isEmpty() && !isOlder(seen, REFRESH)) {
+      return found;
+    }
+    CompletableFuture<Cached> pending = refresh(seen);
+    if (!found.isEmpty() && seen.isFailing) {
+      return found; // An issuer that hangs must not delay calls whose key is cached.
+    }
+    Cached latest = pending.join();
+    found = select(latest, matcher);
+    if (found.isEmpty() && latest.isFailing) {
+      throw Refusals.retryAfter(
+          Code.UNAVAILABLE, "the keys of the token's issuer are unavailable", RETRY);
+    }
+    return found;
+  }
+
+  private List<JWK> select(Cached from, JWKMatcher matcher) {
+    return isOlder(from, EXPIRY) ? List.of() : from.keys.stream().filter(matcher::matches).toList();
+  }
+
+  private boolean isOlder(Cached keys, Duration age) {
+    return ticker.nanos() - keys.fetchedNanos >= age.toNanos();
+  }
+
+  /** Starts a fetch if one is due; otherwise returns the latest, which may be in flight. */
+  private CompletableFuture<Cached> refresh(Cached seen) {
+    lock.lock();
+    try {
+      long now = ticker.nanos();
+      if (fetch.isDone() && seen.equals(cached) && now - nextFetchNanos >= 0) {
+        // A routine refresh does not count, so a key that is published just after it is found.
+        if (seen.isFailing || !isOlder(seen, REFRESH)) {
+          nextFetchNanos = now + RETRY.toNanos();
+        }
+        CompletableFuture<JWKSet> loaded = new CompletableFuture<>();
+        fetch = loaded.orTimeout(FETCH_TIMEOUT_SECONDS, TimeUnit.SECONDS).handle(this::store);
+        Thread.ofVirtual().name("quorate-gateway-keys").start(() -> load(loaded));
+      }
+      return fetch;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void load(CompletableFuture<JWKSet> result) {
+    try {
+      result.complete(source.call());
+    } catch (Exception e) {
+      result.completeExceptionally(e);
+    }
+  }
+
+  private Cached store(@Nullable JWKSet keys, @Nullable Throwable failure) {
+    Cached before = cached;
+    if (keys == null && !before.isFailing) {
+      // The message may quote the issuer's response.
+      String why = String.valueOf(failure).replaceAll("\\p{Cntrl}", " ");
+      LOG.error("gateway.keys.failed issuer={} why={}", issuer, why);
+    } else if (keys != null && before.isFailing) {
+      LOG.info("gateway.keys.recovered issuer={}", issuer);
+    }
+    Cached after =
+        keys == null
+            ? new Cached(before.keys, before.fetchedNanos, true)
+            : new Cached(keys.getKeys(), ticker.nanos(), false);
+    cached = after;
+    return after;
+  }
+}
