@@ -149,7 +149,7 @@ class InstalledClientsTest {
     }
   }
 
-  private static ChildProcess browser(Path profile, String url) throws IOException {
+  static ChildProcess browser(Path profile, String url) throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -169,7 +169,7 @@ class InstalledClientsTest {
     return Installed.command("chromium", command, url).start();
   }
 
-  private static void answer(HttpExchange exchange, String type, byte[] body) throws IOException {
+  static void answer(HttpExchange exchange, String type, byte[] body) throws IOException {
     exchange.getResponseHeaders().set("Content-Type", type);
     exchange.sendResponseHeaders(200, body.length == 0 ? -1 : body.length);
     try (OutputStream out = exchange.getResponseBody()) {

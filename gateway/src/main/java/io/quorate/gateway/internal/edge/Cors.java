@@ -1,89 +1,146 @@
 package io.quorate.gateway.internal.edge;
 
+import static io.netty.handler.codec.http.HttpHeaderNames.ACCESS_CONTROL_ALLOW_CREDENTIALS;
+import static io.netty.handler.codec.http.HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS;
+import static io.netty.handler.codec.http.HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS;
+import static io.netty.handler.codec.http.HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN;
+import static io.netty.handler.codec.http.HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS;
+import static io.netty.handler.codec.http.HttpHeaderNames.ACCESS_CONTROL_MAX_AGE;
+import static io.netty.handler.codec.http.HttpHeaderNames.ACCESS_CONTROL_REQUEST_HEADERS;
+import static io.netty.handler.codec.http.HttpHeaderNames.ACCESS_CONTROL_REQUEST_METHOD;
+import static io.netty.handler.codec.http.HttpHeaderNames.ORIGIN;
+import static io.netty.handler.codec.http.HttpHeaderNames.SET_COOKIE;
+import static io.netty.handler.codec.http.HttpHeaderNames.VARY;
+
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
 import io.quorate.gateway.internal.http.Exchange;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets pages of other origins call the gateway, as the <a
- * href="https://fetch.spec.whatwg.org/#http-cors-protocol">Fetch standard</a> has it: browsers ask
- * before they send what a form could not.
+ * Implements the <a href="https://fetch.spec.whatwg.org/#http-cors-protocol">CORS protocol</a> for
+ * all routes: answers preflight requests, and replaces the CORS headers of every response, so that
+ * an upstream cannot allow more than the gateway does.
  */
 public final class Cors implements Exchange.Handler {
-  /** Stands for all origins. */
+  /** Matches every origin. */
   public static final String ANY = "*";
 
   private static final String DAY_SECONDS = "86400";
 
-  /** What scripts of gRPC-Web read by name, and all others. */
-  private static final String READABLE = "grpc-status,grpc-message,grpc-status-details-bin,*";
+  /** The headers that gRPC-Web clients read. */
+  private static final String GRPC_WEB = "grpc-status,grpc-message,grpc-status-details-bin";
 
-  private final Set<String> origins;
-  private final Exchange.Handler next;
+  private static final List<AsciiString> RESPONSE_HEADERS =
+      List.of(
+          ACCESS_CONTROL_ALLOW_ORIGIN,
+          ACCESS_CONTROL_ALLOW_CREDENTIALS,
+          ACCESS_CONTROL_ALLOW_METHODS,
+          ACCESS_CONTROL_ALLOW_HEADERS,
+          ACCESS_CONTROL_EXPOSE_HEADERS,
+          ACCESS_CONTROL_MAX_AGE);
 
   /**
-   * Stands before another one.
+   * The CORS policy.
    *
-   * @param origins that may call, such as {@code https://shop.example}, or {@link #ANY}
+   * @param origins results of {@link Cors#origin}; CORS is off if there are none
+   * @param allowsCredentials whether pages may send cookies; never together with {@link Cors#ANY}
    */
-  public Cors(Set<String> origins, Exchange.Handler next) {
-    this.origins = Set.copyOf(origins);
+  public record Config(Set<String> origins, boolean allowsCredentials) {
+    /** The gateway neither adds nor removes CORS headers. */
+    public static final Config OFF = new Config(Set.of(), false);
+  }
+
+  private final Config config;
+  private final List<Pattern> subdomains;
+  private final Exchange.Handler next;
+
+  /** Wraps the next handler. */
+  public Cors(Config config, Exchange.Handler next) {
+    this.config = config;
+    this.subdomains =
+        config.origins.stream()
+            .filter(origin -> origin.contains("*."))
+            .map(origin -> Pattern.quote(origin).replace("*", "\\E[a-z0-9_-][a-z0-9_.-]{0,252}\\Q"))
+            .map(Pattern::compile)
+            .toList();
     this.next = next;
   }
 
   /**
-   * An origin as browsers send it.
+   * Normalizes an origin or a subdomain pattern to the form that browsers send: lower case, and
+   * without the default port.
    *
-   * @throws IllegalArgumentException if no browser would
+   * @throws IllegalArgumentException if the text is neither of them, nor {@link #ANY}
    */
   public static String origin(String text) {
     String lower = text.toLowerCase(Locale.ROOT);
-    if (!lower.matches("\\*|[a-z][a-z0-9+.-]*://[\\w.:\\[\\]-]+")) {
+    if (!lower.matches("\\*|[a-z][a-z0-9+.-]*://([\\w.:\\[\\]-]+|\\*\\.\\w[\\w.-]*(:\\d{1,5})?)")) {
       throw new IllegalArgumentException(
-          "\"%s\" (expected: an origin without a path, such as https://shop.example, or *)"
+          ("\"%s\" (expected: an origin without a path, such as https://shop.example or"
+                  + " https://*.shop.example, or *)")
               .formatted(text));
     }
-    return lower;
+    return lower.replaceFirst("^(?:(http://.*):80|(https://.*):443)$", "$1$2");
   }
 
   @Override
   public Exchange.Listener handle(Exchange exchange) {
-    CharSequence sent = exchange.request().get("origin");
-    CharSequence origin =
-        sent != null && (origins.contains(ANY) || origins.contains(sent.toString())) ? sent : null;
-    CharSequence method = exchange.request().get("access-control-request-method");
-    if (origin != null
-        && method != null
-        && "OPTIONS".contentEquals(String.valueOf(exchange.request().method()))) {
-      Http2Headers answer = allowed(new DefaultHttp2Headers().status("204"), origin);
-      answer.set("access-control-allow-methods", method);
-      CharSequence headers = exchange.request().get("access-control-request-headers");
-      if (headers != null) {
-        answer.set("access-control-allow-headers", headers);
-      }
-      answer.set("access-control-max-age", DAY_SECONDS);
-      exchange.headers(answer, true);
+    Http2Headers request = exchange.request();
+    CharSequence sent = request.get(ORIGIN);
+    CharSequence origin = sent != null && isAllowed(sent.toString()) ? sent : null;
+    CharSequence method = origin == null ? null : request.get(ACCESS_CONTROL_REQUEST_METHOD);
+    if (method != null && "OPTIONS".contentEquals(String.valueOf(request.method()))) {
+      Http2Headers response = apply(new DefaultHttp2Headers().status("204"), origin);
+      response.set(ACCESS_CONTROL_ALLOW_METHODS, method).set(ACCESS_CONTROL_MAX_AGE, DAY_SECONDS);
+      response.add(ACCESS_CONTROL_ALLOW_HEADERS, request.getAll(ACCESS_CONTROL_REQUEST_HEADERS));
+      exchange.headers(response, true);
       return Exchange.Listener.ANSWERED;
     }
     return next.handle(
         new ForwardingExchange(exchange) {
           @Override
           public void headers(Http2Headers headers, boolean isEnd) {
-            super.headers(allowed(headers, origin), isEnd);
+            super.headers(apply(headers, origin), isEnd);
           }
         });
   }
 
-  private static Http2Headers allowed(Http2Headers headers, @Nullable CharSequence origin) {
+  private boolean isAllowed(String origin) {
+    return config.origins.contains(ANY)
+        || config.origins.contains(origin)
+        || subdomains.stream().anyMatch(pattern -> pattern.matcher(origin).matches());
+  }
+
+  private Http2Headers apply(Http2Headers headers, @Nullable CharSequence origin) {
+    RESPONSE_HEADERS.forEach(headers::remove);
     if (origin != null) {
-      headers
-          .set("access-control-allow-origin", origin)
-          .set("access-control-expose-headers", READABLE);
+      headers.set(ACCESS_CONTROL_EXPOSE_HEADERS, exposed(headers));
+      headers.set(ACCESS_CONTROL_ALLOW_ORIGIN, origin);
+      if (config.allowsCredentials) {
+        headers.set(ACCESS_CONTROL_ALLOW_CREDENTIALS, "true");
+      }
     }
-    // On all responses: else a cache serves one without these headers to a page that may call.
-    return headers.add("vary", "origin");
+    // On every response; otherwise a cache could serve one without CORS headers to an allowed page.
+    return headers.contains(VARY, ORIGIN, true) ? headers : headers.add(VARY, ORIGIN);
+  }
+
+  /** For a request with credentials, browsers take {@code *} as a literal header name. */
+  private String exposed(Http2Headers headers) {
+    if (!config.allowsCredentials) {
+      return GRPC_WEB + ",*";
+    }
+    StringBuilder names = new StringBuilder(GRPC_WEB);
+    for (CharSequence name : headers.names()) {
+      if (name.charAt(0) != ':' && !SET_COOKIE.contentEquals(name)) {
+        names.append(',').append(name);
+      }
+    }
+    return names.toString();
   }
 }
