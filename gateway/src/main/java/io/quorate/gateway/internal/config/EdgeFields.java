@@ -6,6 +6,8 @@ import io.quorate.gateway.internal.docs.DocsPages;
 import io.quorate.gateway.internal.edge.Cors;
 import io.quorate.gateway.internal.edge.Edge;
 import io.quorate.gateway.internal.edge.Proxies;
+import io.quorate.gateway.internal.guard.Callers;
+import io.quorate.gateway.internal.guard.GuardRules;
 import io.quorate.gateway.internal.http.HttpLimits;
 import io.quorate.gateway.internal.http.TlsFiles;
 import io.quorate.gateway.internal.http.TlsIdentity;
@@ -20,8 +22,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** What a file says about the side of the clients. */
+/** Parses the client-facing part of the configuration. */
 final class EdgeFields {
   static final List<String> NAMES =
       List.of("listen", "status", "tls", "limits", "cors", "docs", "proxies");
@@ -35,7 +38,6 @@ final class EdgeFields {
 
   static Edge read(Map<String, YamlValue> fields) {
     YamlValue listen = fields.get("listen");
-    YamlValue cors = fields.get("cors");
     return new Edge(
         listen == null
             ? new InetSocketAddress(InetAddress.getLoopbackAddress(), PORT)
@@ -45,16 +47,45 @@ final class EdgeFields {
         Optional.ofNullable(fields.get("limits"))
             .map(EdgeFields::limits)
             .orElseGet(HttpLimits::defaults),
-        cors == null
-            ? Set.of()
-            : cors.items().stream()
-                .map(each -> each.parse(Cors::origin))
-                .collect(Collectors.toSet()),
-        Optional.ofNullable(fields.get("docs")).map(each -> each.parse(DocsPages::path)),
+        Optional.ofNullable(fields.get("cors")).map(EdgeFields::cors).orElse(Cors.Config.OFF),
+        Optional.ofNullable(fields.get("docs")).flatMap(each -> docs(each, fields.get("callers"))),
         Optional.ofNullable(fields.get("proxies")).map(EdgeFields::proxies));
   }
 
-  /** A port, which all interfaces have then, or an address and a port. */
+  private static Cors.Config cors(YamlValue value) {
+    Map<String, YamlValue> fields =
+        value.isMapping() ? value.fields("origins", "credentials") : Map.of("origins", value);
+    Set<String> origins =
+        value.required(fields, "origins").items().stream()
+            .map(each -> each.parse(Cors::origin))
+            .collect(Collectors.toSet());
+    YamlValue credentials = fields.get("credentials");
+    boolean allowsCredentials = credentials != null && GuardFields.yesOrNo(credentials);
+    if (allowsCredentials && origins.contains(Cors.ANY)) {
+      throw value.problem("credentials with the origin *", "named origins or patterns");
+    }
+    return new Cors.Config(origins, allowsCredentials);
+  }
+
+  private static Optional<DocsPages.Config> docs(YamlValue value, @Nullable YamlValue callers) {
+    if (!value.isMapping()) {
+      return Set.of("none", "false").contains(value.text())
+          ? Optional.empty()
+          : Optional.of(value.parse(DocsPages.Config::open));
+    }
+    Map<String, YamlValue> fields = value.fields("path", "public", "scopes");
+    YamlValue path = fields.get("path");
+    GuardRules open =
+        GuardRules.open("docs", callers == null ? Callers.UNKNOWN : GuardFields.callers(callers));
+    GuardRules rules = GuardFields.within(open, open.name(), fields);
+    if (!rules.isPublic() && callers == null) {
+      throw value.problem("public: false without callers", "callers: tokens or keys");
+    }
+    return Optional.of(
+        new DocsPages.Config(path == null ? "/docs" : path.parse(DocsPages::path), rules));
+  }
+
+  /** Parses {@code ADDRESS:PORT}, or a port on all interfaces. */
   private static InetSocketAddress address(String text) {
     int colon = text.lastIndexOf(':');
     String host = colon < 0 ? "" : text.substring(0, colon).replaceAll("^\\[|]$", "");
@@ -73,7 +104,7 @@ final class EdgeFields {
     YamlValue certificates = value.required(fields, "certificates");
     YamlValue key = value.required(fields, "key");
     Optional<YamlValue> clients = Optional.ofNullable(fields.get("clients"));
-    // Read here too, so that a file that cannot be used is named with its line.
+    // Loaded here as well, so that an invalid file is reported with its line.
     Stream.concat(Stream.of(certificates), clients.stream())
         .forEach(each -> each.parse(text -> TlsIdentity.certificates(each.path())));
     var unused = key.parse(text -> TlsIdentity.read(certificates.path(), key.path()));

@@ -1,30 +1,69 @@
 package io.quorate.gateway.internal.docs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.google.gson.JsonObject;
+import com.google.rpc.Code;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.quorate.gateway.internal.call.RouteTable;
+import io.quorate.gateway.internal.guard.AccessControl;
+import io.quorate.gateway.internal.guard.GuardRules;
 import io.quorate.gateway.internal.http.Exchange;
+import io.quorate.gateway.internal.http.Head;
+import io.quorate.gateway.internal.status.HttpStatusCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Serves the description of the routes, and a page to try them. */
+/**
+ * Serves the OpenAPI document and a page for trying the routes.
+ *
+ * <p>A browser cannot attach a token when it navigates. The page is therefore also the body of its
+ * own 401 response: it is static, asks for credentials, and fetches the document with them.
+ */
 public final class DocsPages implements Exchange.Handler {
+  private static final Logger LOG = LoggerFactory.getLogger(DocsPages.class);
+  private static final String POLICY =
+      "default-src 'self'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
+
+  /**
+   * The location and the access rules of the documentation.
+   *
+   * @param path of the page; the document is at {@code PATH/openapi.json}
+   */
+  public record Config(String path, GuardRules rules) {
+    /**
+     * Returns the configuration of public documentation.
+     *
+     * @throws IllegalArgumentException if the path is invalid
+     */
+    public static Config open(String path) {
+      return new Config(DocsPages.path(path), GuardRules.none("docs"));
+    }
+  }
+
   private final String path;
+  private final AccessControl guard;
   private final RouteTable routes;
   private final Exchange.Handler next;
   private final byte[] page;
 
-  /**
-   * Stands before another one.
-   *
-   * @param path of the page; the description is at {@code PATH/openapi.json}
-   */
-  public DocsPages(String path, RouteTable routes, Exchange.Handler next) {
+  /** Built on first use; concurrent requests may each build an equal one. */
+  private volatile byte @Nullable [] document;
+
+  /** Wraps the next handler. */
+  public DocsPages(String path, AccessControl guard, RouteTable routes, Exchange.Handler next) {
     this.path = path;
+    this.guard = guard;
     this.routes = routes;
     this.next = next;
     try (InputStream in = requireNonNull(DocsPages.class.getResourceAsStream("docs.html"))) {
@@ -35,9 +74,9 @@ public final class DocsPages implements Exchange.Handler {
   }
 
   /**
-   * The path of the page.
+   * Validates the path of the page.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if it is invalid
    */
   public static String path(String text) {
     if (!text.matches("(/[\\w.-]+)+")) {
@@ -48,34 +87,96 @@ public final class DocsPages implements Exchange.Handler {
 
   @Override
   public Exchange.Listener handle(Exchange exchange) {
-    String asked = String.valueOf(exchange.request().path());
-    if (!asked.startsWith(path)
-        || !"GET".contentEquals(String.valueOf(exchange.request().method()))) {
+    Http2Headers request = exchange.request();
+    String target = String.valueOf(request.path());
+    if (!target.startsWith(path)
+        || !List.of("GET", "HEAD").contains(String.valueOf(request.method()))) {
       return next.handle(exchange);
     }
-    return switch (asked.substring(path.length()).split("\\?", 2)[0]) {
-      case "" -> answer(exchange, "text/html; charset=utf-8", page);
-      case "/openapi.json" ->
-          answer(
-              exchange,
-              "application/json",
-              OpenApi.describe(routes.bindings()).getBytes(StandardCharsets.UTF_8));
-      default -> next.handle(exchange);
-    };
+    String rest = target.substring(path.length()).split("\\?", 2)[0];
+    if (!rest.isEmpty() && !rest.equals("/openapi.json")) {
+      return next.handle(exchange);
+    }
+    Metadata credentials = new Metadata();
+    for (var key : List.of(AccessControl.AUTHORIZATION, AccessControl.API_KEY)) {
+      request.getAll(key.name()).forEach(value -> credentials.put(key, value.toString()));
+    }
+    Response response = new Response(exchange, rest.isEmpty());
+    var unused =
+        guard
+            .check(exchange, credentials)
+            .thenApplyAsync(done -> response.isPage ? page : document(), exchange.eventLoop())
+            .whenCompleteAsync(response::send, exchange.eventLoop());
+    return response;
   }
 
-  private static Exchange.Listener answer(Exchange exchange, String type, byte[] body) {
-    exchange.headers(
-        new DefaultHttp2Headers()
-            .status("200")
-            .set("content-type", type)
-            .set("content-length", Integer.toString(body.length))
-            // The page needs nothing from elsewhere.
-            .set(
-                "content-security-policy",
-                "default-src 'self'; style-src 'unsafe-inline'; script-src 'unsafe-inline'"),
-        false);
-    exchange.data(Unpooled.wrappedBuffer(body), true);
-    return Exchange.Listener.ANSWERED;
+  private byte[] document() {
+    byte[] built = document;
+    if (built == null) {
+      built = OpenApi.describe(routes.bindings()).getBytes(UTF_8);
+      document = built;
+    }
+    return built;
+  }
+
+  /** A response that waits for the access check. */
+  private final class Response implements Exchange.Listener {
+    private final Exchange exchange;
+    private final boolean isPage;
+    private boolean isCancelled;
+
+    Response(Exchange exchange, boolean isPage) {
+      this.exchange = exchange;
+      this.isPage = isPage;
+    }
+
+    void send(byte @Nullable [] content, @Nullable Throwable failure) {
+      if (isCancelled) {
+        return;
+      }
+      Http2Headers head = Head.empty().status(Head.OK);
+      byte[] body = content == null ? reject(head, requireNonNull(failure)) : content;
+      head.set("content-type", isPage ? "text/html; charset=utf-8" : "application/json");
+      head.set("content-length", Integer.toString(body.length));
+      head.set("content-security-policy", POLICY);
+      if (guard.rules().needsCaller()) {
+        head.set("cache-control", "no-store");
+      }
+      exchange.headers(head, false);
+      exchange.data(Unpooled.wrappedBuffer(body), true);
+    }
+
+    private byte[] reject(Http2Headers head, Throwable failure) {
+      Status status = Status.fromThrowable(failure);
+      if (status.getCode() == Status.Code.UNKNOWN) {
+        LOG.error("gateway.request.broken", failure);
+        status = Status.INTERNAL.withDescription("the gateway has failed");
+      }
+      int code = status.getCode().value();
+      head.status(Integer.toString(HttpStatusCode.of(Code.forNumber(code))));
+      Metadata trailers = Status.trailersFromThrowable(failure);
+      String challenge = trailers == null ? null : trailers.get(AccessControl.CHALLENGE);
+      if (challenge != null) {
+        head.set(AccessControl.CHALLENGE.name(), challenge);
+      }
+      JsonObject error = new JsonObject();
+      error.addProperty("code", code);
+      error.addProperty("message", status.getDescription());
+      return isPage ? page : error.toString().getBytes(UTF_8);
+    }
+
+    @Override
+    public void onData(ByteBuf data) {}
+
+    @Override
+    public void onEnd() {}
+
+    @Override
+    public void onCancel() {
+      isCancelled = true;
+    }
+
+    @Override
+    public void onWritable() {}
   }
 }

@@ -6,188 +6,206 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.rpc.Status;
 import io.quorate.gateway.internal.call.HttpBinding;
+import io.quorate.gateway.internal.guard.AccessControl;
+import io.quorate.gateway.internal.guard.GuardRules;
 import io.quorate.gateway.internal.path.PathMatcher;
 import io.quorate.gateway.internal.path.PathTemplate;
-import io.quorate.gateway.internal.path.PathTemplate.Variable;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Routes as <a href="https://spec.openapis.org/oas/v3.1.1.html">OpenAPI 3.1</a> describes them. */
+/** Describes routes in <a href="https://spec.openapis.org/oas/v3.1.1.html">OpenAPI 3.1</a>. */
 public final class OpenApi {
-  /** Fields of messages in a message, which a query names with dots. */
-  private static final int DEPTH_MAX = 3;
-
-  /** OpenAPI 3.1 has no place for others. */
+  /** OpenAPI 3.1 cannot describe other HTTP methods. */
   private static final Set<String> METHODS =
-      Set.of("get", "put", "post", "delete", "options", "head", "patch", "trace");
+      Set.of("GET", "PUT", "POST", "DELETE", "OPTIONS", "HEAD", "PATCH", "TRACE");
 
-  /** How many rules each method has had: the id of an operation is unique. */
-  private final Map<String, Integer> rules = new HashMap<>();
+  private static final String NDJSON = "application/x-ndjson";
 
-  private final Schemas schemas = new Schemas();
+  /** The number of operations per gRPC method, which makes their ids unique. */
+  private final Map<String, Integer> counts = new HashMap<>();
+
+  private final Comments comments = new Comments();
+  private final Schemas schemas;
+  private final Parameters parameters;
   private final JsonObject paths = new JsonObject();
+  private final JsonObject schemes = new JsonObject();
+  private final Map<String, JsonObject> tags = new LinkedHashMap<>();
 
-  private OpenApi() {}
+  private OpenApi(boolean usesProtoNames) {
+    schemas = new Schemas(comments, usesProtoNames);
+    parameters = new Parameters(schemas, comments);
+  }
 
-  /** Describes routes; the text is JSON. */
+  /** Returns the document as JSON. */
   public static String describe(List<HttpBinding> bindings) {
-    OpenApi api = new OpenApi();
-    bindings.forEach(api::add);
-    JsonObject info = new JsonObject();
-    info.addProperty("title", "Routes of this gateway");
-    info.addProperty("version", "1");
+    Map<String, HttpBinding> operations = new LinkedHashMap<>();
+    for (HttpBinding each : bindings) {
+      if (METHODS.contains(verb(each))) {
+        operations.merge(
+            verb(each) + Parameters.shape(each.path()),
+            each,
+            (earlier, later) -> precedence(earlier) > precedence(later) ? earlier : later);
+      }
+    }
+    OpenApi api = new OpenApi(bindings.stream().anyMatch(each -> each.json().usesProtoNames()));
+    operations.values().forEach(api::add);
+    return api.document().toString();
+  }
+
+  private static String verb(HttpBinding binding) {
+    return binding.verb().equals(PathMatcher.ANY_METHOD) ? "POST" : binding.verb();
+  }
+
+  /** Ranks bindings that OpenAPI cannot distinguish in the order that the router prefers them. */
+  private static int precedence(HttpBinding binding) {
+    return (binding.path().segments().contains(PathTemplate.REST) ? 0 : 2)
+        + (binding.verb().equals(PathMatcher.ANY_METHOD) ? 0 : 1);
+  }
+
+  private JsonObject document() {
+    JsonObject document = object("openapi", "3.1.1");
+    document.add("info", object("title", "Routes of this gateway", "version", "1"));
+    // Relative to the document's URL, so it holds for every host name and behind proxies.
+    JsonArray servers = new JsonArray();
+    servers.add(object("url", "/"));
+    document.add("servers", servers);
+    JsonArray services = new JsonArray();
+    tags.values().forEach(services::add);
+    document.add("tags", services);
+    document.add("paths", paths);
     JsonObject components = new JsonObject();
-    components.add("schemas", api.schemas.all());
-    JsonObject document = new JsonObject();
-    document.addProperty("openapi", "3.1.1");
-    document.add("info", info);
-    document.add("paths", api.paths);
+    components.add("schemas", schemas.all());
+    components.add("securitySchemes", schemes);
     document.add("components", components);
-    return document.toString();
+    return document;
   }
 
   private void add(HttpBinding binding) {
-    String verb =
-        binding.verb().equals(PathMatcher.ANY_METHOD)
-            ? "post"
-            : binding.verb().toLowerCase(Locale.ROOT);
-    if (!METHODS.contains(verb)) {
-      return;
-    }
-    JsonArray parameters = new JsonArray();
-    String path = path(binding.path(), parameters);
-    if (!binding.body().equals("*")) {
-      Set<String> bound = new HashSet<>(Set.of(binding.body()));
-      binding.path().variables().forEach(variable -> bound.add(variable.field()));
-      addQuery(binding.method().getInputType(), "", bound, 1, parameters);
-    }
     MethodDescriptor method = binding.method();
-    JsonObject operation = new JsonObject();
-    int number = rules.merge(method.getFullName(), 1, Integer::sum);
-    operation.addProperty("operationId", method.getFullName() + (number == 1 ? "" : "." + number));
-    JsonArray tags = new JsonArray();
-    tags.add(method.getService().getFullName());
-    operation.add("tags", tags);
-    operation.add("parameters", parameters);
-    if (!binding.body().isEmpty()) {
-      operation.add("requestBody", body(method, binding.body()));
+    int number = counts.merge(method.getFullName(), 1, Integer::sum);
+    String id = method.getFullName() + (number == 1 ? "" : "." + number);
+    String summary = comments.of(method).split("(?<=\\.)\\s|\n\n", 2)[0].replace('\n', ' ');
+    JsonObject operation =
+        object("operationId", id, "summary", summary.isEmpty() ? method.getName() : summary);
+    comments.describe(operation, method);
+    if (method.getOptions().getDeprecated()) {
+      operation.addProperty("deprecated", true);
     }
-    operation.add("responses", responses(method, binding.responseBody()));
+    ServiceDescriptor service = method.getService();
+    JsonObject tag = object("name", service.getFullName(), "description", "A gRPC service.");
+    tags.putIfAbsent(service.getFullName(), comments.describe(tag, service));
+    operation.add("tags", array(List.of(service.getFullName())));
+    operation.add("security", security(binding.guard().rules()));
+    operation.add("parameters", parameters.of(binding));
+    if (!binding.body().isEmpty()) {
+      JsonObject body = new JsonObject();
+      List<String> streams = method.isClientStreaming() ? List.of(NDJSON) : List.of();
+      body.add("content", content(method.getInputType(), binding.body(), streams));
+      operation.add("requestBody", body);
+    }
+    operation.add("responses", responses(binding));
+    String path = parameters.path(binding.path());
     if (!paths.has(path)) {
       paths.add(path, new JsonObject());
     }
-    paths.getAsJsonObject(path).add(verb, operation);
+    paths.getAsJsonObject(path).add(verb(binding).toLowerCase(Locale.ROOT), operation);
   }
 
-  /** A parameter of OpenAPI is one segment, so each wildcard of a variable becomes one. */
-  private static String path(PathTemplate template, JsonArray parameters) {
-    StringBuilder path = new StringBuilder();
-    for (int i = 0; i < template.segments().size(); i++) {
-      String segment = template.segments().get(i);
-      boolean isWildcard = segment.equals(PathTemplate.ONE) || segment.equals(PathTemplate.REST);
-      path.append('/').append(isWildcard ? "{" + name(template, i) + "}" : segment);
-      if (isWildcard) {
-        parameters.add(parameter(name(template, i), "path", Schemas.type("string", "")));
-      }
+  /** Returns the alternative credentials; none for a public operation. */
+  private JsonArray security(GuardRules rules) {
+    JsonArray alternatives = new JsonArray();
+    if (rules.needsCaller() && rules.callers().acceptsTokens()) {
+      JsonObject scheme = object("type", "http", "scheme", "bearer", "bearerFormat", "JWT");
+      alternatives.add(requirement("token", scheme, rules));
     }
-    return path + (template.verb().isEmpty() ? "" : ":" + template.verb());
-  }
-
-  private static String name(PathTemplate template, int segment) {
-    for (Variable variable : template.variables()) {
-      int end =
-          variable.end() == PathTemplate.TO_THE_END ? template.segments().size() : variable.end();
-      if (segment >= variable.start() && segment < end) {
-        List<String> own = template.segments().subList(variable.start(), end);
-        long wildcards = own.stream().filter(each -> each.startsWith("*")).count();
-        return wildcards == 1 ? variable.field() : variable.field() + "_" + (segment + 1);
-      }
+    if (rules.needsCaller() && rules.callers().acceptsKeys()) {
+      JsonObject scheme =
+          object("type", "apiKey", "in", "header", "name", AccessControl.API_KEY.name());
+      alternatives.add(requirement("apiKey", scheme, rules));
     }
-    return "segment_" + (segment + 1);
+    return alternatives;
   }
 
-  private static JsonObject parameter(String name, String place, JsonObject schema) {
-    JsonObject parameter = new JsonObject();
-    parameter.addProperty("name", name);
-    parameter.addProperty("in", place);
-    parameter.addProperty("required", place.equals("path"));
-    parameter.add("schema", schema);
-    return parameter;
+  private JsonObject requirement(String name, JsonObject scheme, GuardRules rules) {
+    schemes.add(name, scheme);
+    JsonObject requirement = new JsonObject();
+    requirement.add(name, array(rules.scopes()));
+    return requirement;
   }
 
-  private void addQuery(
-      Descriptor message, String prefix, Set<String> bound, int depth, JsonArray parameters) {
-    for (FieldDescriptor field : message.getFields()) {
-      String name = prefix + field.getName();
-      if (bound.contains(name) || field.isMapField()) {
-        continue;
-      }
-      boolean hasFields =
-          field.getJavaType() == JavaType.MESSAGE && schemas.of(field.getMessageType()).has("$ref");
-      if (!hasFields) {
-        parameters.add(parameter(name, "query", schemas.of(field)));
-      } else if (!field.isRepeated() && depth < DEPTH_MAX) {
-        addQuery(field.getMessageType(), name + ".", bound, depth + 1, parameters);
-      }
-    }
-  }
-
-  private JsonObject body(MethodDescriptor method, String field) {
-    Descriptor input = method.getInputType();
-    JsonObject schema =
-        field.equals("*") ? schemas.of(input) : schemas.of(input.findFieldByName(field));
-    JsonObject body = new JsonObject();
-    body.add(
-        "content", content(schema, method.isClientStreaming(), List.of("application/x-ndjson")));
-    return body;
-  }
-
-  private static JsonObject list(JsonObject items) {
-    JsonObject list = Schemas.type("array", "");
-    list.add("items", items);
-    return list;
-  }
-
-  /** The forms of a body; a stream has {@code others} besides an array. */
-  private static JsonObject content(JsonObject schema, boolean isStream, List<String> others) {
+  /**
+   * Returns the media types of a body.
+   *
+   * @param path the field that is the body; empty or {@code *} for the whole message
+   * @param streams the media types of a stream besides a JSON array; empty for a single message
+   */
+  private JsonObject content(Descriptor message, String path, List<String> streams) {
+    FieldDescriptor field =
+        path.isEmpty() || path.equals("*") ? null : Parameters.field(message, path);
+    boolean isMessage =
+        field != null && field.getJavaType() == JavaType.MESSAGE && !field.isRepeated();
+    Descriptor type = field == null ? message : isMessage ? field.getMessageType() : null;
     JsonObject content = new JsonObject();
     JsonObject media = new JsonObject();
-    if (Schemas.isRaw(schema)) {
+    if (type != null && type.getFullName().equals("google.api.HttpBody")) {
       content.add("*/*", media);
       return content;
     }
-    media.add("schema", isStream ? list(schema) : schema);
+    JsonObject schema = field == null ? schemas.of(message) : schemas.of(field);
+    media.add("schema", streams.isEmpty() ? schema : Schemas.list(schema));
     content.add("application/json", media);
-    if (isStream) {
-      others.forEach(type -> content.add(type, new JsonObject()));
-    }
+    streams.forEach(each -> content.add(each, new JsonObject()));
     return content;
   }
 
-  private JsonObject responses(MethodDescriptor method, String field) {
-    Descriptor output = method.getOutputType();
-    JsonObject schema =
-        field.isEmpty() ? schemas.of(output) : schemas.of(output.findFieldByName(field));
-    List<String> others = List.of("application/x-ndjson", "text/event-stream");
+  private JsonObject responses(HttpBinding binding) {
+    MethodDescriptor method = binding.method();
+    List<String> streams =
+        method.isServerStreaming() ? List.of(NDJSON, "text/event-stream") : List.of();
+    JsonObject success = object("description", "The call succeeded.");
+    success.add("content", content(method.getOutputType(), binding.responseBody(), streams));
     JsonObject responses = new JsonObject();
-    responses.add(
-        "200", response("The answer", content(schema, method.isServerStreaming(), others)));
-    responses.add(
-        "default",
-        response("An error", content(schemas.of(Status.getDescriptor()), false, List.of())));
+    responses.add("200", success);
+    responses.add("400", error("The request is invalid."));
+    GuardRules rules = binding.guard().rules();
+    if (rules.needsCaller()) {
+      responses.add("401", error("The credentials are missing or invalid."));
+    }
+    if (!rules.scopes().isEmpty()) {
+      responses.add("403", error("The caller lacks a required scope."));
+    }
+    if (rules.limit().isPresent()) {
+      responses.add("429", error("The rate limit is exceeded; see Retry-After."));
+    }
+    responses.add("default", error("Any other error."));
     return responses;
   }
 
-  private static JsonObject response(String description, JsonObject content) {
-    JsonObject response = new JsonObject();
-    response.addProperty("description", description);
-    response.add("content", content);
+  private JsonObject error(String description) {
+    JsonObject response = object("description", description);
+    response.add("content", content(Status.getDescriptor(), "", List.of()));
     return response;
+  }
+
+  /** Builds an object from alternating names and values. */
+  static JsonObject object(String... members) {
+    JsonObject object = new JsonObject();
+    for (int i = 0; i < members.length; i += 2) {
+      object.addProperty(members[i], members[i + 1]);
+    }
+    return object;
+  }
+
+  private static JsonArray array(List<String> values) {
+    JsonArray array = new JsonArray();
+    values.forEach(array::add);
+    return array;
   }
 }

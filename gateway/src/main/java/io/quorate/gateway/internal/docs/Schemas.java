@@ -9,11 +9,13 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.util.Map;
 
 /**
- * Messages as JSON Schema, by protobuf's mapping to JSON. Each message and enum is described once;
- * others refer to it.
+ * Describes messages in JSON Schema, by the proto3 JSON mapping. Each message and enum is described
+ * once, and referred to elsewhere.
  */
 final class Schemas {
-  /** Messages with a form of their own in JSON. */
+  private static final String VALUE = "google.protobuf.Value";
+
+  /** The type and format of the well-known types that have a special JSON form. */
   private static final Map<String, String[]> KNOWN =
       Map.ofEntries(
           Map.entry("google.protobuf.Timestamp", new String[] {"string", "date-time"}),
@@ -33,24 +35,32 @@ final class Schemas {
           Map.entry("google.protobuf.Any", new String[] {"object", ""}));
 
   private final JsonObject all = new JsonObject();
+  private final Comments comments;
+  private final boolean usesProtoNames;
 
-  /** The schemas so far, by the names of their messages. */
+  Schemas(Comments comments, boolean usesProtoNames) {
+    this.comments = comments;
+    this.usesProtoNames = usesProtoNames;
+  }
+
+  /** Returns the schemas that have been referred to, by their full names. */
   JsonObject all() {
     return all;
   }
 
-  /** A field, with its lists and maps. */
+  /** Returns the schema of a field, which may be repeated or a map. */
   JsonObject of(FieldDescriptor field) {
     if (field.isMapField()) {
       JsonObject map = type("object", "");
       map.add("additionalProperties", one(field.getMessageType().findFieldByNumber(2)));
       return map;
     }
-    if (!field.isRepeated()) {
-      return one(field);
-    }
+    return field.isRepeated() ? list(one(field)) : one(field);
+  }
+
+  static JsonObject list(JsonObject items) {
     JsonObject list = type("array", "");
-    list.add("items", one(field));
+    list.add("items", items);
     return list;
   }
 
@@ -70,21 +80,28 @@ final class Schemas {
     };
   }
 
+  /** Returns whether the JSON form of a message is an object with its fields. */
+  static boolean hasProperties(Descriptor message) {
+    return !KNOWN.containsKey(message.getFullName()) && !message.getFullName().equals(VALUE);
+  }
+
   JsonObject of(Descriptor message) {
     String name = message.getFullName();
     String[] known = KNOWN.get(name);
     if (known != null) {
       return type(known[0], known[1]);
     }
-    if (name.equals("google.protobuf.Value")) {
-      return new JsonObject(); // Anything.
+    if (name.equals(VALUE)) {
+      return new JsonObject(); // Any JSON value.
     }
     if (!all.has(name)) {
-      JsonObject schema = type("object", "");
-      all.add(name, schema); // Before its fields, which may be of its own kind.
+      JsonObject schema = comments.describe(type("object", ""), message);
+      all.add(name, schema); // Before its fields, because a message may be recursive.
       JsonObject properties = new JsonObject();
       for (FieldDescriptor field : message.getFields()) {
-        properties.add(field.getJsonName(), of(field));
+        properties.add(
+            usesProtoNames ? field.getName() : field.getJsonName(),
+            comments.describe(of(field), field));
       }
       schema.add("properties", properties);
     }
@@ -92,8 +109,11 @@ final class Schemas {
   }
 
   private JsonObject of(EnumDescriptor kind) {
+    if (kind.getFullName().equals("google.protobuf.NullValue")) {
+      return type("null", "");
+    }
     if (!all.has(kind.getFullName())) {
-      JsonObject schema = type("string", "");
+      JsonObject schema = comments.describe(type("string", ""), kind);
       JsonArray values = new JsonArray();
       for (EnumValueDescriptor value : kind.getValues()) {
         values.add(value.getName());
@@ -102,11 +122,6 @@ final class Schemas {
       all.add(kind.getFullName(), schema);
     }
     return reference(kind.getFullName());
-  }
-
-  /** Whether a body of this schema is sent as it is, and not as JSON. */
-  static boolean isRaw(JsonObject schema) {
-    return schema.equals(reference("google.api.HttpBody"));
   }
 
   private static JsonObject reference(String name) {

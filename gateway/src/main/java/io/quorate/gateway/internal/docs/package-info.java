@@ -1,7 +1,7 @@
 /**
- * Pages for people who write clients: {@link io.quorate.gateway.internal.docs.OpenApi} describes
- * the routes, {@link io.quorate.gateway.internal.docs.DocsPages} serves that and a page to try
- * them.
+ * API documentation: {@link io.quorate.gateway.internal.docs.OpenApi} describes the transcoded
+ * routes, and {@link io.quorate.gateway.internal.docs.DocsPages} serves that document and a page
+ * for trying them.
  */
 @NullMarked
 package io.quorate.gateway.internal.docs;

@@ -5,6 +5,8 @@ import io.quorate.gateway.internal.call.Dispatcher;
 import io.quorate.gateway.internal.call.RequestMemory;
 import io.quorate.gateway.internal.call.RouteTable;
 import io.quorate.gateway.internal.docs.DocsPages;
+import io.quorate.gateway.internal.guard.AccessControl;
+import io.quorate.gateway.internal.guard.GuardRules;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.HttpLimits;
 import io.quorate.gateway.internal.http.HttpServer;
@@ -12,47 +14,56 @@ import io.quorate.gateway.internal.http.TlsFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * The side of the clients.
+ * The client-facing configuration.
  *
- * @param listen where clients connect
- * @param status where metrics are
- * @param tls for encrypted connections
- * @param limits of each client
- * @param origins of web pages whose scripts may call
- * @param docs the path of a page that shows the routes
- * @param proxies that say who their clients are
+ * @param listen the address for clients
+ * @param status the address for health checks and metrics
+ * @param tls the files for TLS termination
+ * @param limits the limits on connections and requests
+ * @param cors the origins whose scripts may call the gateway
+ * @param docs the documentation page and the OpenAPI document
+ * @param proxies the trusted proxies in front of the gateway
  */
 public record Edge(
     InetSocketAddress listen,
     Optional<InetSocketAddress> status,
     Optional<TlsFiles> tls,
     HttpLimits limits,
-    Set<String> origins,
-    Optional<String> docs,
+    Cors.Config cors,
+    Optional<DocsPages.Config> docs,
     Optional<Proxies.Config> proxies) {
 
-  /** What answers requests, behind all that stands before it. */
-  public Exchange.Handler handler(RouteTable routes, RequestMeters meters, RequestMemory memory) {
+  /** Returns the access rules of the documentation. */
+  public GuardRules docsRules() {
+    return docs.isPresent() ? docs.get().rules() : GuardRules.none("docs");
+  }
+
+  /**
+   * Builds the chain of handlers that a request passes.
+   *
+   * @param docsGuard enforces {@link #docsRules}
+   */
+  public Exchange.Handler handler(
+      RouteTable routes, RequestMeters meters, RequestMemory memory, AccessControl docsGuard) {
     Exchange.Handler handler = new Dispatcher(routes, limits.messageBytes(), memory);
     if (docs.isPresent()) {
-      handler = new DocsPages(docs.get(), routes, handler);
+      handler = new DocsPages(docs.get().path(), docsGuard, routes, handler);
     }
-    if (!origins.isEmpty()) {
-      handler = new Cors(origins, handler);
+    if (!cors.origins().isEmpty()) {
+      handler = new Cors(cors, handler);
     }
     handler = new AccessLog(Ticker.system(), meters, handler);
     return proxies.isPresent() ? new Proxies(proxies.get(), handler) : handler;
   }
 
-  /** Listens. */
+  /** Starts the server. */
   public HttpServer start(Exchange.Handler handler) throws IOException {
     return HttpServer.start(listen, tls, limits, handler);
   }
 
-  /** Whether a gateway that listens by another one can go on by this one. */
+  /** Returns whether a running gateway can switch between the two without a restart. */
   public boolean isReachedLike(Edge other) {
     return listen.equals(other.listen)
         && status.equals(other.status)
