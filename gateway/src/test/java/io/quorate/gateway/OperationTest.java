@@ -91,8 +91,10 @@ class OperationTest {
           List.of(
               "quorate_gateway_requests_in_flight 0.0",
               "quorate_gateway_request_duration_seconds_count{http_response_status_code=\"200\","
+                  + "quorate_gateway_route=\"shop.Shop\",quorate_gateway_version=\"\","
                   + "rpc_grpc_status_code=\"\",rpc_method=\"shop.Shop/GetItem\"} 2",
               "quorate_gateway_request_duration_seconds_count{http_response_status_code=\"404\","
+                  + "quorate_gateway_route=\"\",quorate_gateway_version=\"\","
                   + "rpc_grpc_status_code=\"\",rpc_method=\"\"} 1",
               "quorate_resilience_attempt_duration_seconds_count");
       String metrics;

@@ -2,73 +2,112 @@ package io.quorate.gateway.internal.edge;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.api.common.Attributes;
+import io.opentelemetry.api.metrics.DoubleHistogram;
+import io.opentelemetry.api.metrics.LongUpDownCounter;
+import io.opentelemetry.api.metrics.Meter;
+import io.opentelemetry.api.trace.TracerProvider;
+import io.quorate.core.internal.Minimum;
+import io.quorate.core.telemetry.ScopeVersion;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** How many requests there are, and how long they take. */
+/** The instruments that measure requests: Micrometer's, and optionally OpenTelemetry's. */
 public final class RequestMeters {
-  private static final Duration[] BUCKETS =
-      Stream.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000)
-          .map(Duration::ofMillis)
-          .toArray(Duration[]::new);
+  private static final String SCOPE = "io.quorate.gateway";
+  private static final String DURATION = "quorate.gateway.request.duration";
+  private static final String IN_FLIGHT = "quorate.gateway.requests.in_flight";
+  private static final List<Integer> BUCKET_MILLIS =
+      List.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000);
 
-  private record Kind(String method, String status, String grpcStatus) {
-    // Written out: the generated ones are method handles, which are slow until they are compiled.
-    @Override
-    public int hashCode() {
-      return 31 * (31 * method.hashCode() + status.hashCode()) + grpcStatus.hashCode();
-    }
+  private record Series(Timer timer, @Nullable Attributes attributes) {}
 
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Kind kind
-          && method.equals(kind.method)
-          && status.equals(kind.status)
-          && grpcStatus.equals(kind.grpcStatus);
-    }
-  }
+  private record Exported(DoubleHistogram duration, LongUpDownCounter inFlight) {}
 
   private final MeterRegistry registry;
   private final AtomicInteger inFlight = new AtomicInteger();
-  private final Map<Kind, Timer> timers = new ConcurrentHashMap<>();
+  private final Map<RequestLabels, Series> series = new ConcurrentHashMap<>();
+  private final @Nullable Exported exported;
+  private final @Nullable RequestSpans spans;
 
-  /** Counts for a registry; once for each. */
-  public RequestMeters(MeterRegistry registry) {
+  /**
+   * Registers the instruments; call it once per registry.
+   *
+   * @param telemetry receives spans and the same metrics; with null, none of its classes is loaded
+   */
+  public RequestMeters(MeterRegistry registry, @Nullable OpenTelemetry telemetry) {
     this.registry = registry;
-    Gauge.builder("quorate.gateway.requests.in_flight", inFlight, AtomicInteger::get)
-        .register(registry);
+    Gauge.builder(IN_FLIGHT, inFlight, AtomicInteger::get).register(registry);
+    if (telemetry == null) {
+      exported = null;
+      spans = null;
+      return;
+    }
+    Minimum.require(RequestMeters.class, Minimum.OPENTELEMETRY);
+    String version = ScopeVersion.of(RequestMeters.class);
+    exported = exported(telemetry.meterBuilder(SCOPE).setInstrumentationVersion(version).build());
+    spans =
+        telemetry.getTracerProvider().equals(TracerProvider.noop())
+            ? null
+            : new RequestSpans(telemetry.getTracer(SCOPE, version));
+  }
+
+  private static Exported exported(Meter meter) {
+    return new Exported(
+        meter
+            .histogramBuilder(DURATION)
+            .setDescription("Duration of requests")
+            .setUnit("s")
+            .setExplicitBucketBoundariesAdvice(
+                BUCKET_MILLIS.stream().map(millis -> millis / 1e3).toList())
+            .build(),
+        meter
+            .upDownCounterBuilder(IN_FLIGHT)
+            .setDescription("Requests in flight")
+            .setUnit("{request}")
+            .build());
+  }
+
+  /** Returns null if tracing is off. */
+  @Nullable RequestSpans spans() {
+    return spans;
   }
 
   void begun() {
     inFlight.incrementAndGet();
+    if (exported != null) {
+      exported.inFlight.add(1);
+    }
   }
 
-  /**
-   * A request has ended.
-   *
-   * @param method that was called; empty if none was
-   */
-  void ended(String method, String status, String grpcStatus, long nanos) {
+  void ended(RequestLabels labels, long nanos) {
     inFlight.decrementAndGet();
-    timers
-        .computeIfAbsent(new Kind(method, status, grpcStatus), this::timer)
-        .record(nanos, TimeUnit.NANOSECONDS);
+    Series found = series.computeIfAbsent(labels, this::series);
+    found.timer.record(nanos, TimeUnit.NANOSECONDS);
+    if (exported != null && found.attributes != null) {
+      exported.inFlight.add(-1);
+      exported.duration.record(nanos / 1e9, found.attributes);
+    }
   }
 
-  private Timer timer(Kind kind) {
-    return Timer.builder("quorate.gateway.request.duration")
-        .tags(
-            Tags.of(
-                "rpc.method", kind.method(),
-                "http.response.status_code", kind.status(),
-                "rpc.grpc.status_code", kind.grpcStatus()))
-        .serviceLevelObjectives(BUCKETS)
-        .register(registry);
+  private Series series(RequestLabels labels) {
+    return new Series(
+        Timer.builder(DURATION)
+            .tag(RequestLabels.ROUTE, labels.route())
+            .tag(RequestLabels.VERSION, labels.version())
+            .tag(RequestLabels.CALL, labels.call())
+            .tag(RequestLabels.STATUS, labels.status())
+            .tag(RequestLabels.GRPC_STATUS, labels.grpcStatus())
+            .serviceLevelObjectives(
+                BUCKET_MILLIS.stream().map(Duration::ofMillis).toArray(Duration[]::new))
+            .register(registry),
+        exported == null ? null : labels.attributes());
   }
 }

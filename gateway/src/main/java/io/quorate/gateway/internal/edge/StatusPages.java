@@ -24,12 +24,11 @@ public final class StatusPages implements AutoCloseable {
   private volatile boolean isServing;
 
   /**
-   * Listens.
+   * Starts listening.
    *
    * @throws IOException if the address cannot be used
    */
   public StatusPages(InetSocketAddress address) throws IOException {
-
     try {
       server = HttpServer.create(address, 0);
     } catch (IOException e) {
@@ -41,12 +40,12 @@ public final class StatusPages implements AutoCloseable {
     server.start();
   }
 
-  /** Says whether the gateway takes new connections; at first it does not. */
+  /** Sets whether the gateway accepts new connections; initially it does not. */
   public void serving(boolean value) {
     isServing = value;
   }
 
-  /** The meters of the JVM are read when they are scraped: the start does not wait for them. */
+  /** Registers the JVM's meters at the first scrape, so that they do not delay the start. */
   private void metrics(HttpExchange exchange) throws IOException {
     if (hasJvmMeters.compareAndSet(false, true)) {
       new JvmMemoryMetrics().bindTo(meters);
@@ -64,12 +63,12 @@ public final class StatusPages implements AutoCloseable {
     }
   }
 
-  /** What is shown. */
+  /** Returns the registry that {@code /metrics} exposes. */
   public PrometheusMeterRegistry meters() {
     return meters;
   }
 
-  /** Where it listens. */
+  /** Returns the bound address. */
   public InetSocketAddress address() {
     return server.getAddress();
   }

@@ -1,6 +1,7 @@
 /**
- * What holds for all requests, whatever they ask for: {@link io.quorate.gateway.internal.edge.Cors}
- * and {@link io.quorate.gateway.internal.edge.AccessLog} stand before the one who answers.
+ * Handlers that apply to every request before it is routed: trusted proxies, request ids, the
+ * access log with metrics and spans, compression and CORS. {@link
+ * io.quorate.gateway.internal.edge.Edge} chains them.
  */
 @NullMarked
 package io.quorate.gateway.internal.edge;
