@@ -162,6 +162,18 @@
       </dependency>
       <dependency>
         <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-exporter-otlp</artifactId>
+        <version>${opentelemetry.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- The JDK's HTTP client sends instead, which saves OkHttp and Kotlin. -->
+            <groupId>io.opentelemetry</groupId>
+            <artifactId>opentelemetry-exporter-sender-okhttp</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
         <artifactId>opentelemetry-exporter-prometheus</artifactId>
         <version>${opentelemetry.version}-alpha</version>
         <!-- Only its reader is used. The formats repeat classes that Micrometer's users have. -->

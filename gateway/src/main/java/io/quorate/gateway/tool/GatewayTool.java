@@ -4,6 +4,7 @@ import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.gateway.Gateway;
 import io.quorate.gateway.GatewayConfigException;
+import io.quorate.gateway.internal.config.GatewayFile;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -14,14 +15,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Runs a gateway, or checks its file. See {@code quorate gateway --help}. */
 public final class GatewayTool {
-  private static final int LOOK_MILLIS = 500;
+  private static final int POLL_MILLIS = 500;
 
   /**
-   * Unless the user sets them. Netty's search for leaks costs a twentieth of each call; its events
-   * for the flight recorder delay the start.
+   * Defaults that the user can override. Netty's leak detection costs 5% of each call, and its
+   * Flight Recorder events delay the start.
    */
   private static final Map<String, String> PROPERTIES =
       Map.of(
@@ -58,7 +61,7 @@ public final class GatewayTool {
     System.exit(tool.run(arguments));
   }
 
-  /** The exit code: 0 done, 1 the file or the address cannot be used, 2 wrong arguments. */
+  /** Returns the exit code: 0 success, 1 invalid file or unusable address, 2 wrong arguments. */
   int run(String... arguments) throws InterruptedException {
     Usage usage = new Usage("gateway");
     if (usage.printHelpIfAsked(List.of(arguments), out)) {
@@ -82,7 +85,8 @@ public final class GatewayTool {
       switch (command) {
         case "check" -> {
           List<String> lines = Gateway.routes(file);
-          out.println(file + ": nothing is wrong in it");
+          out.println(file + ": the configuration is valid");
+          GatewayFile.read(file).warnings().forEach(each -> out.println("warning: " + each));
           lines.stream().filter(line -> line.contains(" not known yet: ")).forEach(out::println);
         }
         case "routes" -> Gateway.routes(file).forEach(out::println);
@@ -95,12 +99,13 @@ public final class GatewayTool {
     }
   }
 
-  /** Until the process is asked to end. Calls that are in flight then are finished. */
+  /** Serves until the process is asked to stop, then drains the calls in flight. */
   private void serve(Path file) throws IOException, InterruptedException {
     CountDownLatch isEnding = new CountDownLatch(1);
     CountDownLatch hasEnded = new CountDownLatch(1);
     FileTime seen = changed(file, FileTime.fromMillis(0));
-    try (Gateway gateway = Gateway.start(file)) {
+    try (OtlpExport export = export();
+        Gateway gateway = export == null ? Gateway.start(file) : Gateway.start(file, export)) {
       Runtime.getRuntime()
           .addShutdownHook(
               new Thread(
@@ -111,9 +116,9 @@ public final class GatewayTool {
       out.println("gateway: listening on " + gateway.address());
       gateway.routes().forEach(out::println);
       FileTime before = seen;
-      while (!isEnding.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+      while (!isEnding.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         FileTime now = changed(file, seen);
-        // Only when it rests: half a file can be valid, and lack its guards.
+        // Wait until writing has stopped: half a file can be valid, yet lack its access rules.
         if (!now.equals(seen) && now.equals(before)) {
           seen = now;
           reload(gateway, file);
@@ -121,12 +126,28 @@ public final class GatewayTool {
         before = now;
       }
     } finally {
-      log.drain(); // With the lines of the last calls.
+      log.drain(); // Includes the lines of the last calls.
       hasEnded.countDown();
     }
   }
 
-  /** When it was written; some editors take it away for a moment. */
+  /**
+   * Starts the export that the environment asks for, if any. A problem with it does not stop the
+   * gateway, because such variables are often set for a whole cluster.
+   */
+  private static @Nullable OtlpExport export() {
+    try {
+      OtelVariables signals = OtelVariables.read(OtelVariables::ofProcess);
+      return signals.traces() || signals.metrics() ? new OtlpExport(signals) : null;
+    } catch (RuntimeException | NoClassDefFoundError e) {
+      // Not a constant: the logger reads its properties, which main sets, when it is first used.
+      LoggerFactory.getLogger(GatewayTool.class)
+          .error("gateway.telemetry.disabled why={}", e instanceof Error ? e : e.getMessage());
+      return null;
+    }
+  }
+
+  /** Returns the modification time; some editors remove the file briefly while saving it. */
   private static FileTime changed(Path file, FileTime otherwise) {
     try {
       return Files.getLastModifiedTime(file);
@@ -138,9 +159,9 @@ public final class GatewayTool {
   private void reload(Gateway gateway, Path file) {
     try {
       gateway.reload(file);
-      out.println("gateway: " + file + " is in force");
+      out.println("gateway: reloaded " + file);
     } catch (GatewayConfigException e) {
-      errors.println("gateway: " + e.getMessage() + "; what was in force before stays so");
+      errors.println("gateway: " + e.getMessage() + "; the previous configuration stays active");
     }
   }
 

@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Standard error for a log with a line for each request. Puts the time before each line, and writes
- * what has come together five times a second.
+ * A buffered standard error for a log with one line per request. It prefixes each line with a
+ * timestamp, and flushes five times a second.
  */
 final class LogStream extends PrintStream {
   private static final int BUFFER_BYTES = 64 << 10;
-  private static final int PAUSE_MILLIS = 200;
+  private static final int FLUSH_MILLIS = 200;
   private static final DateTimeFormatter SECOND =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -34,14 +34,14 @@ final class LogStream extends PrintStream {
     this.clock = clock;
   }
 
-  /** A buffer before another stream. */
+  /** Wraps a stream, and starts the thread that flushes it. */
   static LogStream before(OutputStream out) {
     LogStream stream = new LogStream(out, InstantSource.system());
     var unused =
         Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name("log").factory())
             .scheduleWithFixedDelay(
-                stream::drain, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                stream::drain, FLUSH_MILLIS, FLUSH_MILLIS, TimeUnit.MILLISECONDS);
     return stream;
   }
 
@@ -57,11 +57,11 @@ final class LogStream extends PrintStream {
     writeBytes((second.text + fraction + "Z " + line + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Loggers ask for this after each line. */
+  /** Does nothing, because loggers call it after each line. */
   @Override
   public void flush() {}
 
-  /** Writes what is in the buffer. */
+  /** Flushes the buffer. */
   void drain() {
     super.flush();
   }

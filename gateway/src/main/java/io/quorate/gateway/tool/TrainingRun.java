@@ -49,7 +49,7 @@ final class TrainingRun {
     System.exit(0);
   }
 
-  /** The answers to both calls. */
+  /** Returns the responses to both calls. */
   static List<String> answers() throws IOException {
     Server service =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

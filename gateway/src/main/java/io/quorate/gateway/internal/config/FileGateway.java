@@ -3,6 +3,7 @@ package io.quorate.gateway.internal.config;
 import io.grpc.ClientInterceptor;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.opentelemetry.api.OpenTelemetry;
 import io.quorate.gateway.GatewayConfigException;
 import io.quorate.gateway.internal.call.RequestMemory;
 import io.quorate.gateway.internal.edge.Edge;
@@ -14,9 +15,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** A gateway that does what a file says. */
+/** A gateway that is configured by a file, and can reload it. */
 public final class FileGateway implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(FileGateway.class);
+
   private final Edge edge;
   private final @Nullable StatusPages status;
   private final RequestMeters meters;
@@ -25,15 +30,15 @@ public final class FileGateway implements AutoCloseable {
   private final RequestMemory memory;
   private volatile @Nullable Serving serving;
 
-  /** What answers the requests of one revision. */
+  /** The handler chain for one revision of the routes. */
   private record Serving(LiveRoutes.Revision revision, Exchange.Handler handler) {}
 
   private FileGateway(
-      GatewayFile file, @Nullable StatusPages status, MeterRegistry registry, LiveRoutes routes)
+      GatewayFile file, @Nullable StatusPages status, RequestMeters meters, LiveRoutes routes)
       throws IOException {
     this.edge = file.edge();
     this.status = status;
-    this.meters = new RequestMeters(registry);
+    this.meters = meters;
     this.routes = routes;
     this.memory = new RequestMemory(edge.limits().memoryBytes());
     this.server = edge.start(this::handle);
@@ -53,13 +58,16 @@ public final class FileGateway implements AutoCloseable {
   }
 
   /**
-   * Starts.
+   * Reads the file and starts listening.
    *
    * @param filters for the calls of all services
-   * @throws GatewayConfigException if something in the file is wrong
-   * @throws IOException if it cannot listen there
+   * @param telemetry receives spans and metrics, unless it is null
+   * @throws GatewayConfigException if the file is invalid
+   * @throws IOException if an address cannot be bound
    */
-  public static FileGateway start(Path path, List<ClientInterceptor> filters) throws IOException {
+  public static FileGateway start(
+      Path path, List<ClientInterceptor> filters, @Nullable OpenTelemetry telemetry)
+      throws IOException {
     GatewayFile file = GatewayFile.read(path);
     StatusPages status =
         file.edge().status().isPresent() ? new StatusPages(file.edge().status().get()) : null;
@@ -67,7 +75,8 @@ public final class FileGateway implements AutoCloseable {
     LiveRoutes routes = new LiveRoutes(registry, filters);
     try {
       routes.change(file);
-      return new FileGateway(file, status, registry, routes);
+      warn(file);
+      return new FileGateway(file, status, new RequestMeters(registry, telemetry), routes);
     } catch (IOException | RuntimeException e) {
       routes.close();
       if (status != null) {
@@ -77,20 +86,24 @@ public final class FileGateway implements AutoCloseable {
     }
   }
 
-  /** The port for clients. */
+  private static void warn(GatewayFile file) {
+    file.warnings().forEach(warning -> LOG.warn("gateway.config.warning why={}", warning));
+  }
+
+  /** Returns the server that clients connect to. */
   public HttpServer server() {
     return server;
   }
 
-  /** The routes in force. */
+  /** Returns the active routes. */
   public LiveRoutes routes() {
     return routes;
   }
 
   /**
-   * Does what another file says, or the same one after a change.
+   * Reloads the configuration, from the same file or another one.
    *
-   * @throws GatewayConfigException if something in it is wrong; then nothing changes
+   * @throws GatewayConfigException if the file is invalid; nothing changes in that case
    */
   public void change(Path path) {
     GatewayFile file = GatewayFile.read(path);
@@ -99,6 +112,7 @@ public final class FileGateway implements AutoCloseable {
           path + ": listen, status, tls or limits have changed (expected: a restart for these)");
     }
     routes.change(file);
+    warn(file);
   }
 
   @Override
@@ -106,8 +120,9 @@ public final class FileGateway implements AutoCloseable {
     if (status != null) {
       status.serving(false);
     }
+    routes.builtin().drain();
     server.drain();
-    routes.close(); // Its connections are on the threads of the server.
+    routes.close(); // Upstream connections run on the server's event loops.
     server.close();
     if (status != null) {
       status.close();
