@@ -142,7 +142,9 @@ public final class GatewayTool {
     } catch (RuntimeException | NoClassDefFoundError e) {
       // Not a constant: the logger reads its properties, which main sets, when it is first used.
       LoggerFactory.getLogger(GatewayTool.class)
-          .error("gateway.telemetry.disabled why={}", e instanceof Error ? e : e.getMessage());
+          .error(
+              "gateway.telemetry.disabled why={}",
+              e instanceof Error ? e.toString() : e.getMessage());
       return null;
     }
   }

@@ -1,7 +1,7 @@
 package io.quorate.gateway.tool;
 
 import java.util.Locale;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +24,13 @@ record OtelVariables(boolean traces, boolean metrics) {
    *
    * @throws IllegalArgumentException if they ask for an export that the gateway does not have
    */
-  static OtelVariables read(UnaryOperator<@Nullable String> variables) {
+  static OtelVariables read(Function<String, @Nullable String> variables) {
     return value(variables, "OTEL_SDK_DISABLED").equals("true")
         ? new OtelVariables(false, false)
         : new OtelVariables(isExported(variables, "TRACES"), isExported(variables, "METRICS"));
   }
 
-  private static boolean isExported(UnaryOperator<@Nullable String> variables, String signal) {
+  private static boolean isExported(Function<String, @Nullable String> variables, String signal) {
     String exporter = "OTEL_" + signal + "_EXPORTER";
     String exporters = value(variables, exporter);
     if (exporters.equals("none")
@@ -52,12 +52,12 @@ record OtelVariables(boolean traces, boolean metrics) {
 
   /** Returns the name of the signal's own variable if it is set, otherwise of the shared one. */
   private static String otlp(
-      UnaryOperator<@Nullable String> variables, String signal, String setting) {
+      Function<String, @Nullable String> variables, String signal, String setting) {
     String own = "OTEL_EXPORTER_OTLP_" + signal + "_" + setting;
     return value(variables, own).isEmpty() ? "OTEL_EXPORTER_OTLP_" + setting : own;
   }
 
-  private static String value(UnaryOperator<@Nullable String> variables, String name) {
+  private static String value(Function<String, @Nullable String> variables, String name) {
     String value = variables.apply(name);
     return value == null ? "" : value.strip().toLowerCase(Locale.ROOT);
   }

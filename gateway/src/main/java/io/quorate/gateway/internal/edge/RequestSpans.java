@@ -1,5 +1,6 @@
 package io.quorate.gateway.internal.edge;
 
+import io.grpc.Status;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
@@ -134,7 +135,7 @@ final class RequestSpans {
       return labels.status();
     }
     if (GRPC_SERVER_ERRORS.contains(labels.grpcStatus())) {
-      return io.grpc.Status.fromCodeValue(Integer.parseInt(labels.grpcStatus())).getCode().name();
+      return Status.fromCodeValue(Integer.parseInt(labels.grpcStatus())).getCode().name();
     }
     return why.equals(BROKEN) ? BROKEN : null;
   }
