@@ -4,7 +4,6 @@ import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.util.JsonFormat;
 import com.google.rpc.BadRequest;
 import com.google.rpc.Code;
 import com.google.rpc.RetryInfo;
@@ -18,12 +17,13 @@ import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.Head;
 import io.quorate.gateway.internal.json.InvalidRequestException;
 import io.quorate.gateway.internal.json.JsonSettings;
+import io.quorate.gateway.internal.json.ResponseWriter;
 import io.quorate.gateway.internal.status.HttpStatusCode;
 import java.util.Optional;
 
 /** Errors as {@code google.rpc.Status} in JSON. */
 final class JsonError {
-  private static final JsonFormat.Printer PLAIN = JsonSettings.defaults().printer();
+  private static final JsonSettings DEFAULTS = JsonSettings.defaults();
 
   private JsonError() {}
 
@@ -43,7 +43,7 @@ final class JsonError {
             .build());
   }
 
-  /** The error with its details, unless those are of another error or cannot be read. */
+  /** Returns the error with its details, unless they are malformed or belong to another error. */
   static Status of(io.grpc.Status status, Metadata trailers) {
     try {
       return StatusProto.fromStatusAndTrailers(status, trailers);
@@ -52,29 +52,8 @@ final class JsonError {
     }
   }
 
-  /** Details of types that the printer does not know are left out. */
-  static String json(Status status, JsonFormat.Printer printer) {
-    try {
-      return printer.print(status);
-    } catch (InvalidProtocolBufferException e) {
-      Status.Builder known = status.toBuilder().clearDetails();
-      status.getDetailsList().stream()
-          .filter(detail -> isKnown(detail, printer))
-          .forEach(known::addDetails);
-      try {
-        return printer.print(known);
-      } catch (InvalidProtocolBufferException impossible) {
-        throw new IllegalStateException(impossible);
-      }
-    }
-  }
-
-  private static boolean isKnown(Any detail, JsonFormat.Printer printer) {
-    try {
-      return !printer.print(detail).isEmpty();
-    } catch (InvalidProtocolBufferException e) {
-      return false;
-    }
+  static String json(Status status, JsonSettings settings) {
+    return ResponseWriter.error(status, settings).toStringUtf8();
   }
 
   /** Sends an error as the whole response. */
@@ -83,18 +62,17 @@ final class JsonError {
       Http2Headers head,
       io.grpc.Status status,
       Metadata trailers,
-      JsonFormat.Printer printer) {
+      JsonSettings settings) {
     Status error = of(status, trailers);
     retryAfter(error).ifPresent(seconds -> head.set("retry-after", Long.toString(seconds)));
     int httpStatus =
         status.getCause() instanceof HttpRefusal refusal
             ? refusal.httpStatus
             : HttpStatusCode.of(Code.forNumber(error.getCode()));
-    send(exchange, httpStatus, head, json(error, printer));
+    send(exchange, httpStatus, head, ResponseWriter.error(error, settings));
   }
 
-  private static void send(Exchange exchange, int httpStatus, Http2Headers head, String json) {
-    ByteString body = ByteString.copyFromUtf8(json);
+  private static void send(Exchange exchange, int httpStatus, Http2Headers head, ByteString body) {
     head.status(Integer.toString(httpStatus));
     head.set("content-type", "application/json");
     head.set("content-length", Integer.toString(body.size()));
@@ -109,7 +87,7 @@ final class JsonError {
   static void send(
       Exchange exchange, int httpStatus, Http2Headers head, Code code, String message) {
     Status error = Status.newBuilder().setCode(code.getNumber()).setMessage(message).build();
-    send(exchange, httpStatus, head, json(error, PLAIN));
+    send(exchange, httpStatus, head, ResponseWriter.error(error, DEFAULTS));
   }
 
   private static Optional<Long> retryAfter(Status error) {

@@ -1,17 +1,16 @@
 package io.quorate.gateway.internal.call;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
-import com.google.protobuf.util.JsonFormat;
 import io.quorate.gateway.internal.json.JsonSettings;
 import io.quorate.gateway.internal.json.RequestReader;
 import io.quorate.gateway.internal.json.ResponseWriter;
 import io.quorate.gateway.internal.path.PathTemplate;
 
 /**
- * What a rule of {@code google.api.http} says about the messages of a method.
+ * The transcoding of one {@code google.api.http} rule.
  *
- * @param hasBody whether the body of the request is read
- * @param errors knows the types that their details may have
+ * @param hasBody whether the request body is read
+ * @param errors the settings for error responses, with the types of their details
  */
 record JsonRule(
     Target target,
@@ -19,16 +18,18 @@ record JsonRule(
     RequestReader reader,
     boolean hasBody,
     ResponseWriter writer,
-    JsonFormat.Printer errors) {
+    JsonSettings errors) {
 
   /**
-   * Reads a rule.
+   * Prepares a rule.
    *
+   * @param verb the HTTP method
    * @throws IllegalArgumentException if it names a field that a message does not have
    */
   static JsonRule of(
       Target target,
       MethodDescriptor method,
+      String verb,
       PathTemplate path,
       String body,
       String responseBody,
@@ -40,9 +41,10 @@ record JsonRule(
             method.getInputType(),
             body,
             path.variables().stream().map(PathTemplate.Variable::field).toList(),
-            settings),
+            settings,
+            verb.equals("PATCH")),
         !body.isEmpty(),
         new ResponseWriter(method.getOutputType(), responseBody, settings),
-        settings.printer());
+        settings);
   }
 }

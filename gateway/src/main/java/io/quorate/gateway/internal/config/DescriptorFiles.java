@@ -17,19 +17,24 @@ import com.google.protobuf.EmptyProto;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.FieldMaskProto;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.SourceContextProto;
 import com.google.protobuf.StructProto;
 import com.google.protobuf.TimestampProto;
+import com.google.protobuf.TypeProto;
 import com.google.protobuf.WrappersProto;
 import com.google.rpc.StatusProto;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Descriptors of {@code .proto} files that refer to each other. */
+/** A set of {@code .proto} file descriptors that may import each other. */
 final class DescriptorFiles {
   private static final ExtensionRegistry EXTENSIONS = ExtensionRegistry.newInstance();
 
@@ -37,10 +42,20 @@ final class DescriptorFiles {
     AnnotationsProto.registerAllExtensions(EXTENSIONS);
   }
 
+  /**
+   * A service and the files of its descriptor set, whose types an {@code Any} may hold.
+   *
+   * @param skipped the reason for each file that cannot be built; the service needs none of them
+   */
+  record Service(ServiceDescriptor descriptor, List<FileDescriptor> files, List<String> skipped) {}
+
   private final Map<String, FileDescriptorProto> files = new LinkedHashMap<>();
   private final Map<String, FileDescriptor> built = new HashMap<>();
 
-  /** Reads what {@code protoc --descriptor_set_out} writes. */
+  /** The files whose build has started. One that is not built has failed, or imports itself. */
+  private final Set<String> attempted = new HashSet<>();
+
+  /** Parses the output of {@code protoc --descriptor_set_out}. */
   static DescriptorFiles ofSet(byte[] set) {
     DescriptorFiles files = new DescriptorFiles();
     try {
@@ -52,7 +67,7 @@ final class DescriptorFiles {
     return files;
   }
 
-  /** Reads single files, as servers send them. */
+  /** Parses individual files, as server reflection returns them. */
   static DescriptorFiles ofFiles(Collection<ByteString> single) {
     DescriptorFiles files = new DescriptorFiles();
     for (ByteString each : single) {
@@ -73,7 +88,7 @@ final class DescriptorFiles {
     }
   }
 
-  /** Files that others import and that are not here. */
+  /** Returns the names of imported files that the set lacks. */
   Set<String> missing() {
     Set<String> missing = new TreeSet<>();
     files.values().forEach(file -> missing.addAll(file.getDependencyList()));
@@ -89,16 +104,29 @@ final class DescriptorFiles {
   /**
    * Finds a service.
    *
-   * @throws IllegalArgumentException if it is not there, or a file that it needs
+   * @throws IllegalArgumentException if the set lacks the service or a file that it imports
    */
-  ServiceDescriptor service(String name) {
+  Service service(String name) {
     for (FileDescriptorProto file : files.values()) {
       String prefix = file.getPackage().isEmpty() ? "" : file.getPackage() + ".";
       if (file.getServiceList().stream().anyMatch(each -> name.equals(prefix + each.getName()))) {
-        return file(file.getName()).findServiceByName(name.substring(prefix.length()));
+        return withFiles(file(file.getName()).findServiceByName(name.substring(prefix.length())));
       }
     }
     throw new IllegalArgumentException("has no service " + name + " (expected: its descriptor)");
+  }
+
+  private Service withFiles(ServiceDescriptor service) {
+    List<FileDescriptor> all = new ArrayList<>(List.of(service.getFile()));
+    List<String> skipped = new ArrayList<>();
+    for (String name : files.keySet()) {
+      try {
+        all.add(file(name));
+      } catch (IllegalArgumentException e) {
+        skipped.add(name + ": the set " + e.getMessage());
+      }
+    }
+    return new Service(service, all, skipped);
   }
 
   private FileDescriptor file(String name) {
@@ -106,8 +134,8 @@ final class DescriptorFiles {
     if (known != null) {
       return known;
     }
-    FileDescriptorProto file = files.remove(name);
-    if (file == null) {
+    FileDescriptorProto file = files.get(name);
+    if (file == null || !attempted.add(name)) {
       throw new IllegalArgumentException(
           "lacks " + name + " (expected: all files, as with protoc --include_imports)");
     }
@@ -134,8 +162,10 @@ final class DescriptorFiles {
       case "google/protobuf/duration.proto" -> DurationProto.getDescriptor();
       case "google/protobuf/empty.proto" -> EmptyProto.getDescriptor();
       case "google/protobuf/field_mask.proto" -> FieldMaskProto.getDescriptor();
+      case "google/protobuf/source_context.proto" -> SourceContextProto.getDescriptor();
       case "google/protobuf/struct.proto" -> StructProto.getDescriptor();
       case "google/protobuf/timestamp.proto" -> TimestampProto.getDescriptor();
+      case "google/protobuf/type.proto" -> TypeProto.getDescriptor();
       case "google/protobuf/wrappers.proto" -> WrappersProto.getDescriptor();
       case "google/api/annotations.proto" -> AnnotationsProto.getDescriptor();
       case "google/api/http.proto" -> HttpProto.getDescriptor();

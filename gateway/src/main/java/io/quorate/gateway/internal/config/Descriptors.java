@@ -1,6 +1,7 @@
 package io.quorate.gateway.internal.config;
 
 import com.google.api.HttpRule;
+import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.grpc.StatusException;
 import io.quorate.gateway.internal.call.Backend;
@@ -19,29 +20,52 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The descriptors of services: from a file, a registry or the servers themselves. The latter two
- * can be away, or give one that cannot be used: then the one from before holds.
+ * Loads service descriptors from a file, a registry or server reflection. If one of the latter two
+ * is unavailable or returns an unusable descriptor, the previous descriptor stays in use.
  */
 final class Descriptors {
   private static final Logger LOG = LoggerFactory.getLogger(Descriptors.class);
 
   private final Upstreams upstreams;
-  private final Map<String, ServiceDescriptor> known = new HashMap<>();
+  private final Map<String, DescriptorFiles.Service> known = new HashMap<>();
 
-  /** What could not be asked last time, or had an answer that could not be used. */
+  /** The sources whose last lookup failed, so that each outage is logged once. */
   private final Set<String> failing = new HashSet<>();
+
+  /** The files that were last reported as skipped, by service. */
+  private final Map<String, List<String>> skipped = new HashMap<>();
 
   Descriptors(Upstreams upstreams) {
     this.upstreams = upstreams;
   }
 
   /**
-   * The descriptor of a service; null if it is not known yet.
+   * Returns the descriptor of a service, or null if it is not known yet.
    *
-   * @param unknown gets the reason if it cannot be had now
-   * @throws IllegalArgumentException if it is in a file that cannot be used
+   * @param unknown receives the reason if the lookup fails
+   * @param types receives all files of the service's descriptor set
+   * @throws IllegalArgumentException if the descriptor is in a file that cannot be used
    */
   @Nullable ServiceDescriptor of(
+      ServiceRoute route,
+      List<String> etcd,
+      Backend backend,
+      Map<String, String> unknown,
+      List<FileDescriptor> types) {
+    DescriptorFiles.Service service = load(route, etcd, backend, unknown);
+    if (service == null) {
+      return null;
+    }
+    if (!service.skipped().equals(skipped.put(route.name(), service.skipped()))) {
+      for (String why : service.skipped()) {
+        LOG.warn("gateway.descriptor.skipped service={} why={}", route.name(), why);
+      }
+    }
+    types.addAll(service.files());
+    return service.descriptor();
+  }
+
+  private DescriptorFiles.@Nullable Service load(
       ServiceRoute route, List<String> etcd, Backend backend, Map<String, String> unknown) {
     String place = route.descriptors().orElse(route.target());
     if (route.descriptors().isPresent() && !place.startsWith(GatewayFile.REGISTRY)) {
@@ -49,13 +73,13 @@ final class Descriptors {
     }
     String key = route.name() + " " + place;
     try {
-      ServiceDescriptor now =
+      DescriptorFiles.Service now =
           route.descriptors().isPresent()
               ? DescriptorFiles.ofSet(upstreams.configured(etcd, place)).service(route.name())
               : ReflectionClient.service(backend.channel(), route.name());
       // Its own rules may be wrong, or it lacks what the route's rules have used so far.
       List<HttpRule> rules = known.containsKey(key) ? route.rules() : List.of();
-      var unused = new RouteTable.Builder(JsonSettings.defaults()).add(now, backend, rules);
+      var unused = new RouteTable.Builder(JsonSettings.defaults()).add(now.descriptor(), backend, rules);
       known.put(key, now);
       failing.remove(key);
     } catch (IOException | StatusException | IllegalArgumentException e) {
@@ -77,7 +101,7 @@ final class Descriptors {
         : String.valueOf(e.getMessage());
   }
 
-  private static ServiceDescriptor read(String service, Path file) {
+  private static DescriptorFiles.Service read(String service, Path file) {
     try {
       return DescriptorFiles.ofSet(Files.readAllBytes(file)).service(service);
     } catch (IOException e) {

@@ -1,7 +1,6 @@
 package io.quorate.gateway.internal.config;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -18,23 +17,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Asks servers for the descriptor of their service, by gRPC's reflection. */
+/** Fetches the descriptors of a service by gRPC server reflection. */
 final class ReflectionClient {
   private static final int SECONDS_MAX = 5;
 
-  /** Many servers know only this earlier name. The messages are the same. */
+  /** Many servers implement only this earlier version, which has the same messages. */
   private static final String V1_ALPHA =
       "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo";
 
   private ReflectionClient() {}
 
   /**
-   * Asks.
+   * Fetches the file that declares a service, and its imports.
    *
-   * @throws StatusException if the servers cannot be asked
-   * @throws IllegalArgumentException if they have no such service
+   * @throws StatusException if the reflection call fails
+   * @throws IllegalArgumentException if the server has no such service
    */
-  static ServiceDescriptor service(Channel channel, String name)
+  static DescriptorFiles.Service service(Channel channel, String name)
       throws StatusException, InterruptedException {
     var method = ServerReflectionGrpc.getServerReflectionInfoMethod();
     try {
@@ -47,7 +46,7 @@ final class ReflectionClient {
     }
   }
 
-  private static ServiceDescriptor service(
+  private static DescriptorFiles.Service service(
       Channel channel,
       MethodDescriptor<ServerReflectionRequest, ServerReflectionResponse> method,
       String name)

@@ -2,44 +2,20 @@ package io.quorate.gateway.internal.json;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.quorate.gateway.internal.json.MessageTable.Form;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A field of a message, or of a message in it.
+ * A field of a message or of a nested message.
  *
- * @param fields from the message down; at least one
+ * @param fields from the outermost to the innermost; at least one
  */
 record FieldPath(List<FieldDescriptor> fields) {
-  /** Messages that are one value in JSON. */
-  private static final Set<String> VALUES =
-      Set.of(
-          "google.protobuf.Timestamp",
-          "google.protobuf.Duration",
-          "google.protobuf.FieldMask",
-          "google.protobuf.DoubleValue",
-          "google.protobuf.FloatValue",
-          "google.protobuf.Int64Value",
-          "google.protobuf.UInt64Value",
-          "google.protobuf.Int32Value",
-          "google.protobuf.UInt32Value",
-          "google.protobuf.BoolValue",
-          "google.protobuf.StringValue",
-          "google.protobuf.BytesValue");
-
-  /** Messages that are any JSON. */
-  private static final Set<String> JSON =
-      Set.of("google.protobuf.Struct", "google.protobuf.Value", "google.protobuf.ListValue");
-
-  /**
-   * Finds a field by its names in the {@code .proto} or in JSON, with dots.
-   *
-   * @return nothing if there is none
-   */
+  /** Resolves a dotted path of proto names or JSON names; empty if there is no such field. */
   static Optional<FieldPath> find(Descriptor message, String names) {
     List<FieldDescriptor> fields = new ArrayList<>();
     Descriptor in = message;
@@ -56,7 +32,7 @@ record FieldPath(List<FieldDescriptor> fields) {
     return Optional.of(new FieldPath(List.copyOf(fields)));
   }
 
-  static @Nullable FieldDescriptor field(Descriptor message, String name) {
+  private static @Nullable FieldDescriptor field(Descriptor message, String name) {
     FieldDescriptor field = message.findFieldByName(name);
     if (field != null) {
       return field;
@@ -69,30 +45,20 @@ record FieldPath(List<FieldDescriptor> fields) {
     return null;
   }
 
-  /** From {@code $.a.b[0]} to {@code a.b[0]}. */
-  static String ofJson(String path) {
-    return path.startsWith("$.") ? path.substring(2) : "";
-  }
-
   FieldDescriptor last() {
     return fields.getLast();
   }
 
-  /** Whether text can give it a value: it is no map and no message of several fields. */
+  /** Whether one piece of text can set the field: it is a scalar or has a JSON form of its own. */
   boolean isValue() {
-    FieldDescriptor field = last();
-    return field.getJavaType() != FieldDescriptor.JavaType.MESSAGE
-        || VALUES.contains(field.getMessageType().getFullName())
-        || isJson();
+    if (last().getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
+      return true;
+    }
+    Form form = Form.of(last().getMessageType());
+    return form != Form.OBJECT && form != Form.ANY;
   }
 
-  /** Whether its values are any JSON. */
-  boolean isJson() {
-    return last().getJavaType() == FieldDescriptor.JavaType.MESSAGE
-        && JSON.contains(last().getMessageType().getFullName());
-  }
-
-  /** Whether it is this field or in it. */
+  /** Whether this is the other field or a field within it. */
   boolean isIn(FieldPath other) {
     return fields.size() >= other.fields.size()
         && fields.subList(0, other.fields.size()).equals(other.fields);

@@ -1,6 +1,6 @@
 package io.quorate.gateway.internal.json;
 
-/** A request does not say what its message needs. */
+/** A request has malformed JSON, or a value that does not fit its field. */
 public final class InvalidRequestException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
   private static final int CHARS_MAX = 500;
@@ -9,10 +9,10 @@ public final class InvalidRequestException extends IllegalArgumentException {
   private final String found;
 
   /**
-   * A wrong field.
+   * Creates the exception.
    *
-   * @param field its names from the message down, with dots; empty for the message itself
-   * @param found what is wrong, and what is expected
+   * @param field the dotted path of the field; empty for the message itself
+   * @param found the value and the rule that it breaks
    */
   InvalidRequestException(String field, String found) {
     super(field.isEmpty() ? shortened(found) : shortened(field) + ": " + shortened(found));
@@ -25,12 +25,12 @@ public final class InvalidRequestException extends IllegalArgumentException {
     return text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX) + "…";
   }
 
-  /** The names of the field from the message down, with dots; empty for the message itself. */
+  /** Returns the dotted path of the field; empty for the message itself. */
   public String field() {
     return field;
   }
 
-  /** The same, seen from the field or the element that holds it. */
+  /** Returns the same error with the enclosing field or array index prepended to its path. */
   InvalidRequestException within(String outer) {
     return new InvalidRequestException(
         outer + (field.isEmpty() || field.startsWith("[") ? "" : ".") + field, found);

@@ -2,71 +2,69 @@ package io.quorate.gateway.internal.json;
 
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
-import com.google.protobuf.util.JsonFormat;
-import com.google.rpc.ErrorDetailsProto;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
 /**
- * How messages are read from JSON and queries, and written as JSON.
+ * The options for converting between JSON and protobuf messages.
  *
- * @param types that an {@code Any} may hold
- * @param ignoresUnknown whether fields and parameters that a message does not have are ignored, and
- *     not refused
- * @param ignoredParameters parameters of queries that belong to no field, such as an API key
- * @param writesDefaults whether fields that have their default value are written
- * @param usesProtoNames whether fields are written with their names in the {@code .proto}, and not
- *     in lower camel case
+ * @param types the types that an {@code Any} may hold
+ * @param ignoresUnknown whether unknown fields, enum values and query parameters are ignored rather
+ *     than rejected
+ * @param ignoredParameters query parameters that set no field, such as an API key. An entry that
+ *     ends in {@code *} covers all parameters with that prefix, except those that name a field.
+ * @param writesDefaults whether fields without presence are written even at their default value
+ * @param usesProtoNames whether fields are written with their names in the {@code .proto} file
+ *     rather than in lower camel case
+ * @param infersUpdateMask whether a PATCH request without {@code update_mask} gets one that lists
+ *     the fields in its body
  */
 public record JsonSettings(
-    JsonFormat.TypeRegistry types,
+    MessageTypes types,
     boolean ignoresUnknown,
     Set<String> ignoredParameters,
     boolean writesDefaults,
-    boolean usesProtoNames) {
+    boolean usesProtoNames,
+    boolean infersUpdateMask) {
 
-  /** How deep values may be nested, as in protobuf's own parsers. */
+  /** The maximum nesting of objects and arrays, as in protobuf's own parsers. */
   static final int NESTING_MAX = 100;
 
-  /** The mapping as protobuf describes it; what is unknown is refused. */
-  public static JsonSettings defaults() {
-    return of(List.of());
-  }
-
-  /** The same; an {@code Any} may hold what the files of these services know, or error details. */
-  public static JsonSettings of(Collection<ServiceDescriptor> services) {
-    JsonFormat.TypeRegistry.Builder types = JsonFormat.TypeRegistry.newBuilder();
-    types.add(ErrorDetailsProto.getDescriptor().getMessageTypes());
-    services.forEach(service -> add(service.getFile(), types));
-    return new JsonSettings(types.build(), false, Set.of(), false, false);
-  }
-
-  /** A registry finds a file, and all that it imports, through one of its messages. */
-  private static void add(FileDescriptor file, JsonFormat.TypeRegistry.Builder types) {
-    types.add(file.getMessageTypes());
-    if (file.getMessageTypes().isEmpty()) {
-      file.getDependencies().forEach(imported -> add(imported, types));
-    }
-  }
-
-  /** Copies. */
+  /** Copies the set. */
   public JsonSettings {
     ignoredParameters = Set.copyOf(ignoredParameters);
   }
 
-  JsonFormat.Parser parser() {
-    JsonFormat.Parser parser = JsonFormat.parser().usingTypeRegistry(types);
-    return ignoresUnknown ? parser.ignoringUnknownFields() : parser;
+  /** Returns the standard mapping, in which an {@code Any} holds well-known and error types. */
+  public static JsonSettings defaults() {
+    return ofFiles(List.of());
   }
 
-  /** Writes messages without spaces. */
-  public JsonFormat.Printer printer() {
-    JsonFormat.Printer printer =
-        JsonFormat.printer().usingTypeRegistry(types).omittingInsignificantWhitespace();
-    if (writesDefaults) {
-      printer = printer.alwaysPrintFieldsWithNoPresence();
-    }
-    return usesProtoNames ? printer.preservingProtoFieldNames() : printer;
+  /** Returns the standard mapping, with the types of these services' files and their imports. */
+  public static JsonSettings of(Collection<ServiceDescriptor> services) {
+    return ofFiles(services.stream().map(ServiceDescriptor::getFile).toList());
+  }
+
+  /** Returns the standard mapping, with the types of these files and their imports. */
+  public static JsonSettings ofFiles(Collection<FileDescriptor> files) {
+    return new JsonSettings(new MessageTypes(files), false, Set.of(), false, false, false);
+  }
+
+  /** Returns settings with the same types and these options. */
+  public JsonSettings with(
+      boolean ignoresUnknown,
+      Set<String> ignoredParameters,
+      boolean writesDefaults,
+      boolean usesProtoNames,
+      boolean infersUpdateMask) {
+    return new JsonSettings(
+        types, ignoresUnknown, ignoredParameters, writesDefaults, usesProtoNames, infersUpdateMask);
+  }
+
+  boolean hasIgnoredPrefix(String parameter) {
+    return ignoredParameters.stream()
+        .anyMatch(
+            entry -> entry.endsWith("*") && parameter.regionMatches(0, entry, 0, entry.length() - 1));
   }
 }

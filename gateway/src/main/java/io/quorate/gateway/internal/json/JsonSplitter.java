@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import java.util.function.Consumer;
 
 /**
- * Cuts a stream into JSON values while it arrives: the elements of an array, or one value on each
- * line. Whether a value itself is JSON is checked when it is read.
+ * Splits a stream into JSON values as it arrives: the elements of an array, or one value on each
+ * line. The values themselves are validated later, when they are converted.
  */
 public final class JsonSplitter {
-  /** What separates the values. */
+  /** The framing of the values. */
   public enum Form {
     /** {@code [1, 2]}. */
     ARRAY,
@@ -34,10 +34,10 @@ public final class JsonSplitter {
   private boolean isBlank = true;
 
   /**
-   * A stream.
+   * Creates a splitter for one stream.
    *
-   * @param bytesMax the largest value
-   * @param values gets each value
+   * @param bytesMax the maximum size of a value
+   * @param values receives each value
    */
   public JsonSplitter(Form form, int bytesMax, Consumer<ByteString> values) {
     this.form = form;
@@ -47,9 +47,9 @@ public final class JsonSplitter {
   }
 
   /**
-   * Takes the next part.
+   * Consumes the next part of the stream.
    *
-   * @throws InvalidRequestException if it has another form
+   * @throws InvalidRequestException if the framing is wrong
    * @throws MessageTooLargeException if a value is too large
    */
   public void add(ByteString part) {
@@ -66,9 +66,9 @@ public final class JsonSplitter {
   }
 
   /**
-   * The stream has ended.
+   * Consumes the end of the stream.
    *
-   * @throws InvalidRequestException if the array has not
+   * @throws InvalidRequestException if the array is not closed
    */
   public void end() {
     if (form == Form.LINES) {

@@ -1,13 +1,13 @@
 package io.quorate.gateway.internal.json;
 
-/** A message has more bytes than the gateway takes. */
+/** A message exceeds the size limit. */
 public final class MessageTooLargeException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
   /**
-   * A message.
+   * Creates the exception.
    *
-   * @param bytesMax the most that it may have
+   * @param bytesMax the limit
    */
   public MessageTooLargeException(int bytesMax) {
     super("a message has more than %d bytes (expected: no more)".formatted(bytesMax));

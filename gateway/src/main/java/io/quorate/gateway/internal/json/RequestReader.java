@@ -2,77 +2,94 @@ package io.quorate.gateway.internal.json;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.OneofDescriptor;
-import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
-import com.google.protobuf.util.JsonFormat;
-import java.util.HashSet;
+import com.google.protobuf.Descriptors.FieldDescriptor.Type;
+import io.quorate.gateway.internal.json.JsonInput.Token;
+import io.quorate.gateway.internal.json.MessageTable.Form;
+import io.quorate.gateway.internal.path.PercentCode;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes request messages of one rule of {@code google.api.http}. The path sets its variables, the
- * body the whole message or one field, the query what is left. Where two of them set a field, the
- * path wins.
+ * Builds the request messages of one {@code google.api.http} rule. The path sets its variables, the
+ * body sets the whole message or one field, and the query sets the remaining fields. A path variable
+ * takes precedence over the other two. Thread-safe.
  */
 public final class RequestReader {
-  /** The body of a rule whose body is the message. */
+  /** The {@code body} of a rule whose body is the whole message. */
   public static final String WHOLE_MESSAGE = "*";
 
-  static final String HTTP_BODY = "google.api.HttpBody";
+  private static final String HTTP_BODY = "google.api.HttpBody";
 
   private final Descriptor request;
-  private final @Nullable FieldPath body;
+  private final MessageTable type;
+  private final @Nullable Field body;
   private final boolean isWhole;
+  private final boolean isRaw;
   private final Map<String, FieldPath> variables;
   private final JsonSettings settings;
-  private final JsonFormat.Parser parser;
-  private final @Nullable PlainFields plain;
+
+  /** The field {@code update_mask.paths}, if it is inferred from the body. */
+  private final @Nullable FieldPath maskPaths;
+
+  /** Creates the reader for a rule whose HTTP method is not PATCH. */
+  public static RequestReader of(
+      Descriptor request, String body, List<String> variables, JsonSettings settings) {
+    return of(request, body, variables, settings, false);
+  }
 
   /**
-   * A reader for a rule.
+   * Creates the reader for a rule.
    *
-   * @param body the field that the body is; {@value #WHOLE_MESSAGE}, or empty if the body is not
-   *     read
-   * @param variables the fields that the path sets, with dots
+   * @param body the field that the body sets; {@value #WHOLE_MESSAGE}, or empty if there is no body
+   * @param variables the dotted paths of the fields that the URL path sets
+   * @param isPatch whether {@link JsonSettings#infersUpdateMask} applies to the rule
    * @throws IllegalArgumentException if the message has no such field, or text cannot set it
    */
   public static RequestReader of(
-      Descriptor request, String body, List<String> variables, JsonSettings settings) {
+      Descriptor request,
+      String body,
+      List<String> variables,
+      JsonSettings settings,
+      boolean isPatch) {
     Map<String, FieldPath> paths = new LinkedHashMap<>();
     for (String variable : variables) {
       paths.put(variable, variable(request, variable));
     }
-    return new RequestReader(request, body, paths, settings);
+    return new RequestReader(request, body, paths, settings, isPatch);
   }
 
   RequestReader(
-      Descriptor request, String body, Map<String, FieldPath> variables, JsonSettings settings) {
+      Descriptor request,
+      String body,
+      Map<String, FieldPath> variables,
+      JsonSettings settings,
+      boolean isPatch) {
     this.request = request;
+    this.type = settings.types().table(request);
     this.isWhole = body.equals(WHOLE_MESSAGE);
-    this.body = isWhole || body.isEmpty() ? null : bodyField(request, body);
+    this.body = isWhole || body.isEmpty() ? null : type.numbered(bodyField(request, body));
+    this.isRaw = !body.isEmpty() && isHttpBody(type, this.body);
     this.variables = variables;
     this.settings = settings;
-    this.parser = settings.parser();
-    this.plain = PlainFields.of(request);
+    this.maskPaths =
+        isPatch && settings.infersUpdateMask() && !isRaw ? maskPaths(request, this.body) : null;
   }
 
-  private static FieldPath bodyField(Descriptor request, String name) {
+  private static int bodyField(Descriptor request, String name) {
     FieldDescriptor field = request.findFieldByName(name);
     if (field == null) {
       throw new IllegalArgumentException(
           "body: \"%s\" (expected: a field of %s, \"*\" or nothing)"
               .formatted(name, request.getFullName()));
     }
-    return new FieldPath(List.of(field));
+    return field.getNumber();
   }
 
   private static FieldPath variable(Descriptor request, String names) {
@@ -85,170 +102,127 @@ public final class RequestReader {
                         .formatted(names, request.getFullName())));
   }
 
-  /**
-   * Makes a message, in the wire format.
-   *
-   * @param values of the variables of the path
-   * @param query as it was sent, without the question mark
-   * @param contentType of the body, which {@code google.api.HttpBody} keeps
-   * @throws InvalidRequestException if a value does not fit its field
-   */
+  private static @Nullable FieldPath maskPaths(Descriptor request, @Nullable Field body) {
+    if (body == null || !body.isMessage || body.isRepeated || body.message().form != Form.OBJECT) {
+      return null;
+    }
+    return FieldPath.find(request, "update_mask.paths")
+        .filter(path -> Form.of(path.last().getContainingType()) == Form.FIELD_MASK)
+        .orElse(null);
+  }
+
+  /** Whether this field, or the message itself if there is none, is a single HttpBody. */
+  static boolean isHttpBody(MessageTable type, @Nullable Field field) {
+    return field == null
+        ? type.name.equals(HTTP_BODY)
+        : field.type == Type.MESSAGE && !field.isRepeated && isHttpBody(field.message(), null);
+  }
+
+  /** Whether the body is a {@code google.api.HttpBody} rather than JSON. */
+  public boolean isRaw() {
+    return isRaw;
+  }
+
+  /** Builds a message without accounting for its memory. */
   public byte[] read(
       Map<String, String> values, String query, String contentType, ByteString content) {
-    byte[] message =
-        plain != null && query.isEmpty() && (isWhole || content.isEmpty())
-            ? PlainReader.read(plain, values, content)
-            : null;
-    return message == null ? build(values, query, contentType, content).toByteArray() : message;
+    return read(values, query, contentType, content, bytes -> {});
   }
 
-  private Message build(
-      Map<String, String> values, String query, String contentType, ByteString content) {
-    DynamicMessage.Builder message = DynamicMessage.newBuilder(request);
-    if (!content.isEmpty()) {
-      readBody(message, contentType, content);
-    }
+  /**
+   * Builds a message in the wire format.
+   *
+   * @param values of the path variables
+   * @param query as it was sent, without the question mark
+   * @param contentType of the body, which {@code google.api.HttpBody} keeps
+   * @param memory receives the number of additional bytes before each allocation, and may throw to
+   *     reject the request. This covers the result and a copy of the content, but not the content
+   *     itself. Only the result is still held when the method returns.
+   * @throws InvalidRequestException if the JSON is malformed or a value does not fit its field
+   */
+  public byte[] read(
+      Map<String, String> values,
+      String query,
+      String contentType,
+      ByteString content,
+      IntConsumer memory) {
+    Parameter parameters = new Parameter(0, false);
     values.forEach(
-        (name, text) -> {
-          FieldPath path = requireNonNull(variables.get(name), name);
-          put(message, path.fields(), value(path, text));
-        });
+        (name, text) -> parameters.textsOf(requireNonNull(variables.get(name)), true).add(text));
     if (!query.isEmpty()) {
-      readQuery(message, query);
+      readQuery(query, parameters);
     }
-    return message.buildPartial();
-  }
-
-  private void readBody(Message.Builder message, String contentType, ByteString content) {
-    if (body != null) {
-      FieldDescriptor field = body.last();
-      if (isHttpBody(field)) {
-        message.setField(field, httpBody(field.getMessageType(), contentType, content));
-      } else {
-        merge(
-            message,
-            "{" + quoted(field.getJsonName()) + ":" + json(field.getName(), content) + "}");
+    ByteString used = isWhole || body != null ? content : ByteString.EMPTY;
+    memory.accept(used.size());
+    byte[] bytes = used.toByteArray();
+    JsonToWire converter = new JsonToWire(settings, bytes, memory);
+    if (maskPaths != null && parameters.child(maskPaths.fields().getFirst().getNumber()) == null) {
+      try {
+        inferMask(new JsonInput(bytes, memory), maskPaths, parameters);
+      } catch (InvalidRequestException e) {
+        converter.convert(type, body, null, parameters); // Names the field if the body is invalid.
+        throw e;
       }
-    } else if (isRaw()) {
-      message.mergeFrom(httpBody(request, contentType, content));
-    } else if (isWhole) {
-      merge(message, json("", content));
+    }
+    return converter.convert(type, body, isRaw ? contentType : null, parameters);
+  }
+
+  private void inferMask(JsonInput in, FieldPath mask, Parameter parameters) {
+    List<String> paths = new ArrayList<>();
+    in.rewind();
+    if (in.length() > 0 && in.next() == Token.OBJECT) {
+      FieldMasks.infer(in, requireNonNull(body).message(), "", paths, 0);
+    }
+    if (!paths.isEmpty()) {
+      parameters.textsOf(mask, false).addAll(paths);
     }
   }
 
-  /** Whether the body is a {@code google.api.HttpBody}, and so no JSON. */
-  public boolean isRaw() {
-    return body == null
-        ? isWhole && request.getFullName().equals(HTTP_BODY)
-        : isHttpBody(body.last());
-  }
-
-  static boolean isHttpBody(FieldDescriptor field) {
-    return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-        && !field.isRepeated()
-        && field.getMessageType().getFullName().equals(HTTP_BODY);
-  }
-
-  /** What is in it goes through as it is. */
-  private static Message httpBody(Descriptor type, String contentType, ByteString content) {
-    return DynamicMessage.newBuilder(type)
-        .setField(type.findFieldByName("content_type"), contentType)
-        .setField(type.findFieldByName("data"), content)
-        .build();
-  }
-
-  private static String json(String field, ByteString content) {
-    if (!content.isValidUtf8()) {
-      throw new InvalidRequestException(field, "is no text (expected: JSON in UTF-8)");
-    }
-    return StrictJson.check(field, content.toStringUtf8());
-  }
-
-  private void merge(Message.Builder message, String json) {
-    try {
-      parser.merge(json, message);
-    } catch (InvalidProtocolBufferException e) {
-      throw WrongField.find(parser, request, json, e);
-    }
-  }
-
-  private void readQuery(Message.Builder message, String query) {
-    Set<FieldPath> seen = new HashSet<>();
-    for (QueryParameter parameter : QueryParameter.all(query, settings.ignoredParameters())) {
-      String name = parameter.name();
-      FieldPath path = FieldPath.find(request, name).orElse(null);
-      if (path == null || isWhole || (body != null && path.isIn(body))) {
-        if (settings.ignoresUnknown() || (path != null && isBound(path))) {
-          continue;
-        }
-        throw new InvalidRequestException(
-            name, "is no parameter (expected: a field of " + request.getFullName() + ")");
-      }
-      if (!isBound(path)) {
-        if (!seen.add(path) && !path.last().isRepeated()) {
+  private void readQuery(String query, Parameter parameters) {
+    for (String part : query.split("&")) {
+      int equals = part.indexOf('=');
+      String name = decoded(equals < 0 ? part : part.substring(0, equals));
+      FieldPath path =
+          part.isEmpty() || settings.ignoredParameters().contains(name) ? null : queryField(name);
+      if (path != null) {
+        List<String> texts = parameters.textsOf(path, false);
+        if (!texts.isEmpty() && !path.last().isRepeated()) {
           throw new InvalidRequestException(name, "is there twice (expected: once)");
         }
-        set(message, path, parameter.value());
+        texts.add(equals < 0 ? "" : decoded(part.substring(equals + 1)));
       }
     }
   }
 
-  private boolean isBound(FieldPath path) {
-    return variables.values().stream().anyMatch(path::isIn);
-  }
-
-  private void set(Message.Builder message, FieldPath path, String text) {
+  /** Returns the field that a query parameter sets, or null if the parameter is ignored. */
+  private @Nullable FieldPath queryField(String name) {
+    FieldPath path = FieldPath.find(request, name).orElse(null);
+    for (FieldPath variable : variables.values()) {
+      if (path != null && path.isIn(variable)) {
+        return null;
+      }
+    }
+    if (path == null
+        || isWhole
+        || (body != null && path.fields().getFirst().getNumber() == body.number)) {
+      if (settings.ignoresUnknown() || settings.hasIgnoredPrefix(name)) {
+        return null;
+      }
+      throw new InvalidRequestException(
+          name, "is no parameter (expected: a field of " + request.getFullName() + ")");
+    }
     if (!path.isValue()) {
       throw new InvalidRequestException(
           path.toString(), "has several fields (expected: the name of one of them)");
     }
-    Message in = message.buildPartial();
-    for (FieldDescriptor field : path.fields()) {
-      OneofDescriptor oneof = field.getRealContainingOneof();
-      if (oneof != null && in.hasOneof(oneof) && in.getOneofFieldDescriptor(oneof) != field) {
-        throw new InvalidRequestException(
-            path.toString(),
-            "is set beside %s (expected: one of them)"
-                .formatted(in.getOneofFieldDescriptor(oneof).getName()));
-      }
-      if (field != path.last()) {
-        in = (Message) in.getField(field);
-      }
-    }
-    put(message, path.fields(), value(path, text));
+    return path;
   }
 
-  private static void put(Message.Builder message, List<FieldDescriptor> path, Object value) {
-    FieldDescriptor field = path.getFirst();
-    if (path.size() > 1) {
-      Message.Builder inner = ((Message) message.getField(field)).toBuilder();
-      put(inner, path.subList(1, path.size()), value);
-      message.setField(field, inner.buildPartial());
-    } else if (field.isRepeated()) {
-      message.addRepeatedField(field, value);
-    } else {
-      message.setField(field, value);
-    }
-  }
-
-  /** The value that this text has in JSON, as a string if it can be one. */
-  private Object value(FieldPath path, String text) {
-    FieldDescriptor field = path.last();
-    if (field.getJavaType() == FieldDescriptor.JavaType.STRING) {
-      return text;
-    }
-    String json = path.isJson() ? StrictJson.check(path.toString(), text) : quoted(text);
-    DynamicMessage.Builder holder = DynamicMessage.newBuilder(field.getContainingType());
+  private static String decoded(String text) {
     try {
-      String name = quoted(field.getJsonName());
-      parser.merge("{" + name + ":" + (field.isRepeated() ? "[" + json + "]" : json) + "}", holder);
-    } catch (InvalidProtocolBufferException e) {
-      throw WrongField.of(path.toString(), e);
+      return PercentCode.decodeForm(text);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidRequestException("", "query: " + e.getMessage());
     }
-    return field.isRepeated() ? holder.getRepeatedField(field, 0) : holder.getField(field);
-  }
-
-  static String quoted(String text) {
-    return new JsonPrimitive(text).toString();
   }
 }

@@ -1,102 +1,88 @@
 package io.quorate.gateway.internal.json;
 
+import com.google.api.HttpBody;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
-import com.google.protobuf.util.JsonFormat;
-import java.util.Set;
+import com.google.rpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the responses of one rule of {@code google.api.http}: a message, or one field of it. */
+/**
+ * Converts the response messages of one {@code google.api.http} rule to HTTP bodies. Thread-safe.
+ */
 public final class ResponseWriter {
   private static final String JSON = "application/json";
 
-  /** What is sent. */
+  /** A response body and its media type. */
   public record Content(String type, ByteString data) {}
 
-  private final @Nullable FieldDescriptor field;
-  private final JsonFormat.Printer printer;
+  private final JsonSettings settings;
+  private final MessageTable type;
+  private final @Nullable Field field;
   private final boolean isRaw;
-  private final Descriptor type;
-  private final @Nullable PlainFields plain;
-
-  /** The length of the text before the value: a brace, the name in quotes and a colon. */
-  private final int beforeValue;
 
   /**
-   * A writer for a rule.
+   * Creates the writer for a rule.
    *
-   * @param responseBody the field that is written; empty for the message
+   * @param responseBody the field that is the body; empty for the whole message
    * @throws IllegalArgumentException if the message has no such field
    */
   public ResponseWriter(Descriptor response, String responseBody, JsonSettings settings) {
-    field = responseBody.isEmpty() ? null : response.findFieldByName(responseBody);
-    if (field == null && !responseBody.isEmpty()) {
+    FieldDescriptor body = responseBody.isEmpty() ? null : response.findFieldByName(responseBody);
+    if (body == null && !responseBody.isEmpty()) {
       throw new IllegalArgumentException(
           "response_body: \"%s\" (expected: a field of %s)"
               .formatted(responseBody, response.getFullName()));
     }
-    type = response;
-    plain =
-        field != null || settings.usesProtoNames() || settings.writesDefaults()
-            ? null
-            : PlainFields.of(response);
-    isRaw =
-        field == null
-            ? response.getFullName().equals(RequestReader.HTTP_BODY)
-            : RequestReader.isHttpBody(field);
-    beforeValue =
-        field == null
-            ? 0
-            : (settings.usesProtoNames() ? field.getName() : field.getJsonName()).length() + 4;
-    printer =
-        field == null || field.hasPresence()
-            ? settings.printer()
-            : settings.printer().includingDefaultValueFields(Set.of(field));
+    this.settings = settings;
+    type = settings.types().table(response);
+    field = body == null ? null : type.numbered(body.getNumber());
+    isRaw = RequestReader.isHttpBody(type, field);
   }
 
   /**
-   * Writes a message.
+   * Converts a message in the wire format.
    *
-   * @throws InvalidProtocolBufferException if an {@code Any} in it has an unknown type
+   * @throws InvalidProtocolBufferException if it is malformed, or has a value without a JSON form,
+   *     such as an {@code Any} of an unknown type; the message names the field
    */
   public Content write(byte[] response) throws InvalidProtocolBufferException {
-    String text = plain == null ? null : PlainWriter.write(plain, response);
-    return text == null ? write(DynamicMessage.parseFrom(type, response)) : json(text);
+    try {
+      return isRaw
+          ? httpBody(response)
+          : new Content(JSON, new WireToJson(settings, response, false).convert(type, field));
+    } catch (InvalidResponseException e) {
+      throw new InvalidProtocolBufferException(e.describe());
+    }
   }
 
-  private Content write(Message response) throws InvalidProtocolBufferException {
+  private Content httpBody(byte[] response) throws InvalidProtocolBufferException {
+    HttpBody.Builder body = HttpBody.newBuilder();
     if (field == null) {
-      return content(response);
+      body.mergeFrom(response);
+    } else {
+      WireInput in = new WireInput(response);
+      int from = in.find(field.index, in.index(type, null, 0, 0));
+      for (int record = from; record < in.top && in.field(record) == field.index; record++) {
+        in.seek(field, record);
+        body.mergeFrom(response, in.at, in.end - in.at);
+      }
     }
-    if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !field.isRepeated()) {
-      return content((Message) response.getField(field));
-    }
-    DynamicMessage.Builder alone = DynamicMessage.newBuilder(field.getContainingType());
-    alone.setField(field, response.getField(field));
-    String text = printer.print(alone);
-    return json(text.substring(beforeValue, text.length() - 1));
+    return new Content(body.getContentType(), body.getData());
   }
 
-  /** Whether it writes a {@code google.api.HttpBody}, and so no JSON. */
+  /** Whether the body is a {@code google.api.HttpBody} rather than JSON. */
   public boolean isRaw() {
     return isRaw;
   }
 
-  private Content content(Message message) throws InvalidProtocolBufferException {
-    Descriptor body = message.getDescriptorForType();
-    if (isRaw) {
-      return new Content(
-          (String) message.getField(body.findFieldByName("content_type")),
-          (ByteString) message.getField(body.findFieldByName("data")));
-    }
-    return json(printer.print(message));
-  }
-
-  private static Content json(String text) {
-    return new Content(JSON, ByteString.copyFromUtf8(text));
+  /**
+   * Converts an error to JSON. A detail that is malformed or of an unknown type keeps its {@code
+   * "@type"}, and has its serialized value in {@code "@bytes"}, in base64.
+   */
+  public static ByteString error(Status status, JsonSettings settings) {
+    return new WireToJson(settings, status.toByteArray(), true)
+        .convert(settings.types().table(Status.getDescriptor()), null);
   }
 }

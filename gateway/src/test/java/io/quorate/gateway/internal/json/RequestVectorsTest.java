@@ -41,7 +41,7 @@ class RequestVectorsTest {
           each,
           wrong,
           () -> {
-            RequestReader reader = new RequestReader(type, "", bound, SETTINGS);
+            RequestReader reader = new RequestReader(type, "", bound, SETTINGS, false);
             return List.of(
                 reader.read(Map.of(), each.get("query").asString(), "", ByteString.EMPTY));
           },
@@ -74,7 +74,7 @@ class RequestVectorsTest {
   private static List<byte[]> read(
       JsonNode each, Descriptor type, Map<String, FieldPath> bound, Map<String, String> values) {
     RequestReader reader =
-        new RequestReader(type, each.path("body_field").asString("*"), bound, SETTINGS);
+        new RequestReader(type, each.path("body_field").asString("*"), bound, SETTINGS, false);
     ByteString body = ByteString.copyFromUtf8(each.get("body").asString());
     if (!each.get("stream").asBoolean()) {
       return List.of(reader.read(values, "", "", body));

@@ -1,0 +1,93 @@
+package io.quorate.gateway.internal.json;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The fields of a message type, precomputed for lookup by name and by number. Immutable. */
+final class MessageTable {
+  /** The JSON representation of a type: an object of its fields, or that of a well-known type. */
+  enum Form {
+    OBJECT,
+    ANY,
+    TIMESTAMP,
+    DURATION,
+    FIELD_MASK,
+    WRAPPER,
+    STRUCT,
+    LIST,
+    VALUE;
+
+    static Form of(Descriptor type) {
+      if (!type.getFullName().equals("google.protobuf." + type.getName())) {
+        return OBJECT;
+      }
+      return switch (type.getName()) {
+        case "Any" -> ANY;
+        case "Timestamp" -> TIMESTAMP;
+        case "Duration" -> DURATION;
+        case "FieldMask" -> FIELD_MASK;
+        case "DoubleValue", "FloatValue", "BoolValue", "StringValue", "BytesValue" -> WRAPPER;
+        case "Int64Value", "UInt64Value", "Int32Value", "UInt32Value" -> WRAPPER;
+        case "Struct" -> STRUCT;
+        case "ListValue" -> LIST;
+        case "Value" -> VALUE;
+        default -> OBJECT;
+      };
+    }
+
+    /** Whether the type holds arbitrary JSON. */
+    boolean isJson() {
+      return this == STRUCT || this == LIST || this == VALUE;
+    }
+  }
+
+  final String name;
+  final Form form;
+
+  /** Sorted by field number. */
+  final Field[] fields;
+
+  /** The fields by their JSON names and by their names in the {@code .proto} file. */
+  final NameIndex<Field> names;
+
+  final int oneofs;
+  final boolean hasRequired;
+  final boolean isMapEntry;
+  private final int[] numbers;
+
+  MessageTable(Descriptor message, MessageTypes types) {
+    name = message.getFullName();
+    form = Form.of(message);
+    List<FieldDescriptor> sorted =
+        message.getFields().stream()
+            .sorted(Comparator.comparingInt(FieldDescriptor::getNumber))
+            .toList();
+    fields = new Field[sorted.size()];
+    Arrays.setAll(fields, index -> new Field(sorted.get(index), index, types));
+    numbers = sorted.stream().mapToInt(FieldDescriptor::getNumber).toArray();
+    Map<String, Field> byName = new HashMap<>();
+    for (Field field : fields) {
+      byName.putIfAbsent(field.descriptor.getName(), field);
+      byName.put(field.descriptor.getJsonName(), field);
+    }
+    names = new NameIndex<>(byName);
+    oneofs = message.getRealOneofs().size();
+    hasRequired = sorted.stream().anyMatch(FieldDescriptor::isRequired);
+    isMapEntry = message.getOptions().getMapEntry();
+  }
+
+  /** Returns the field with this positive number, or null. */
+  @Nullable Field numbered(int number) {
+    if (number <= numbers.length && numbers[number - 1] == number) {
+      return fields[number - 1];
+    }
+    int index = Arrays.binarySearch(numbers, number);
+    return index < 0 ? null : fields[index];
+  }
+}

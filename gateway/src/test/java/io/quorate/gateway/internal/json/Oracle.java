@@ -1,0 +1,198 @@
+package io.quorate.gateway.internal.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UninitializedMessageException;
+import com.google.protobuf.util.JsonFormat;
+import io.quorate.gateway.types.Sample;
+import io.quorate.gateway.types.TypesProto;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Compares the transcoder with {@code JsonFormat}, for {@link Sample} and one choice of options. */
+final class Oracle {
+  static final JsonSettings SETTINGS = JsonSettings.ofFiles(List.of(TypesProto.getDescriptor()));
+  private static final JsonFormat.TypeRegistry TYPES =
+      JsonFormat.TypeRegistry.newBuilder().add(Sample.getDescriptor()).build();
+
+  /** The rules that {@code JsonFormat} does not enforce; {@link StrictMappingTest} has examples. */
+  private static final List<String> STRICTER =
+      List.of(
+          "no JSON at byte",
+          "text follows",
+          "is there twice",
+          "an array (expected: ",
+          "(expected: a string",
+          "(expected: true or false)",
+          "(expected: a base64 string)",
+          "(expected: a number in the range of",
+          "(expected: an RFC 3339",
+          "(expected: seconds with",
+          "(expected: @type and value)",
+          "value: is missing");
+
+  /** Protobuf's parser replaces invalid UTF-8 in proto2, and cuts tags and lengths to 32 bits. */
+  private static final Pattern STRICTER_WIRE =
+      Pattern.compile("expected: (UTF-8|a tag of 32 bits|\\d{10,} more bytes)");
+
+  final JsonFormat.Printer printer;
+  private final JsonFormat.Parser parser;
+  private final boolean ignoresUnknown;
+  private final RequestReader reader;
+  private final ResponseWriter writer;
+
+  /** The three lowest bits choose the options. */
+  Oracle(int options) {
+    JsonSettings settings =
+        SETTINGS.with((options & 1) != 0, Set.of(), (options & 2) != 0, (options & 4) != 0, false);
+    JsonFormat.Printer plain =
+        JsonFormat.printer().usingTypeRegistry(TYPES).omittingInsignificantWhitespace();
+    JsonFormat.Printer full =
+        settings.writesDefaults() ? plain.alwaysPrintFieldsWithNoPresence() : plain;
+    printer = settings.usesProtoNames() ? full.preservingProtoFieldNames() : full;
+    JsonFormat.Parser strict = JsonFormat.parser().usingTypeRegistry(TYPES);
+    ignoresUnknown = settings.ignoresUnknown();
+    parser = ignoresUnknown ? strict.ignoringUnknownFields() : strict;
+    reader = RequestReader.of(Sample.getDescriptor(), "*", List.of(), settings);
+    writer = new ResponseWriter(Sample.getDescriptor(), "", settings);
+  }
+
+  byte[] read(ByteString json) {
+    return reader.read(Map.of(), "", "", json);
+  }
+
+  String write(ByteString wire) throws InvalidProtocolBufferException {
+    ByteString json = writer.write(wire.toByteArray()).data();
+    assertThat(json.isValidUtf8()).isTrue();
+    return json.toStringUtf8();
+  }
+
+  @Nullable Sample parsedByJsonFormat(ByteString json) {
+    try {
+      Sample.Builder message = Sample.newBuilder();
+      parser.merge(json.toStringUtf8(), message);
+      return message.build();
+    } catch (InvalidProtocolBufferException | UninitializedMessageException e) {
+      return null;
+    }
+  }
+
+  /** Checks any JSON, valid or not, and returns whether the transcoder accepts it. */
+  boolean checkJson(ByteString json) throws InvalidProtocolBufferException {
+    Sample expected = parsedByJsonFormat(json);
+    byte[] wire;
+    try {
+      wire = read(json);
+    } catch (InvalidRequestException e) {
+      String why = String.valueOf(e.getMessage());
+      // With unknown fields ignored, JsonFormat also drops any invalid value of an enum.
+      boolean isInvalidEnum =
+          ignoresUnknown && (why.contains("expected: a value of") || why.contains("Not an int32"));
+      if (expected != null && !isInvalidEnum && STRICTER.stream().noneMatch(why::contains)) {
+        throw new AssertionError("rejected with " + why + ": " + json.toStringUtf8(), e);
+      }
+      return false;
+    }
+    if (expected == null) {
+      throw new AssertionError("only JsonFormat rejects " + json.toStringUtf8());
+    }
+    assertSame(Sample.parseFrom(wire), expected, true);
+    return true;
+  }
+
+  static void assertSame(Message actual, Message expected, boolean dropsZeroSign)
+      throws InvalidProtocolBufferException {
+    if (!actual.equals(expected)) {
+      assertThat(normalized(actual, dropsZeroSign)).isEqualTo(normalized(expected, dropsZeroSign));
+    }
+  }
+
+  /** Checks any bytes, and returns whether they are a message that {@code JsonFormat} prints. */
+  boolean checkWire(ByteString wire) {
+    String expected = printed(Sample.parser(), wire);
+    String json;
+    try {
+      json = write(wire);
+    } catch (InvalidProtocolBufferException e) {
+      if (expected != null && !STRICTER_WIRE.matcher(String.valueOf(e.getMessage())).find()) {
+        throw new AssertionError("rejected with " + e.getMessage() + ": " + expected, e);
+      }
+      return false;
+    }
+    // Values that a later one replaces are not validated, so protobuf's parser may reject more.
+    if (expected == null || isSameJson(json, expected)) {
+      return expected != null;
+    }
+    // Generated classes keep the old content of a message that a oneof has replaced in between.
+    String dynamic =
+        printed(DynamicMessage.getDefaultInstance(Sample.getDescriptor()).getParserForType(), wire);
+    if (dynamic != null && !isSameJson(json, dynamic)) {
+      assertThat(json).isEqualTo(dynamic);
+    }
+    return dynamic != null;
+  }
+
+  private @Nullable String printed(Parser<? extends Message> wireParser, ByteString wire) {
+    try {
+      return printer.print(wireParser.parseFrom(wire));
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+      return null;
+    }
+  }
+
+  private static boolean isSameJson(String one, String other) {
+    return one.equals(other)
+        || JsonMapper.shared().readTree(one).equals(JsonMapper.shared().readTree(other));
+  }
+
+  /**
+   * Serializes the content of each {@code Any} again, so that equal contents have equal bytes.
+   *
+   * @param dropsZeroSign whether -0.0 becomes 0.0, as it may in {@code JsonFormat}'s parser
+   */
+  private static Message normalized(Message message, boolean dropsZeroSign)
+      throws InvalidProtocolBufferException {
+    Descriptor type = message.getDescriptorForType();
+    DynamicMessage.Builder result = DynamicMessage.newBuilder(type);
+    for (Map.Entry<FieldDescriptor, Object> entry : message.getAllFields().entrySet()) {
+      FieldDescriptor field = entry.getKey();
+      if (entry.getValue() instanceof List<?> values) {
+        for (Object value : values) {
+          result.addRepeatedField(field, normalizedValue(value, dropsZeroSign));
+        }
+      } else if (field.getFullName().equals("google.protobuf.Any.value")) {
+        String url = (String) message.getField(type.findFieldByNumber(1));
+        Descriptor packed = TYPES.find(url.substring(url.lastIndexOf('/') + 1));
+        Message content = DynamicMessage.parseFrom(packed, (ByteString) entry.getValue());
+        result.setField(field, normalized(content, dropsZeroSign).toByteString());
+      } else {
+        result.setField(field, normalizedValue(entry.getValue(), dropsZeroSign));
+      }
+    }
+    if (type.getOptions().getMapEntry()) {
+      type.getFields().forEach(field -> result.setField(field, result.getField(field)));
+    }
+    return result.build();
+  }
+
+  private static Object normalizedValue(Object value, boolean dropsZeroSign)
+      throws InvalidProtocolBufferException {
+    return switch (value) {
+      case Message message -> normalized(message, dropsZeroSign);
+      case Double number when dropsZeroSign -> number + 0.0;
+      case Float number when dropsZeroSign -> number + 0.0f;
+      default -> value;
+    };
+  }
+}
