@@ -79,7 +79,8 @@ final class Descriptors {
               : ReflectionClient.service(backend.channel(), route.name());
       // Its own rules may be wrong, or it lacks what the route's rules have used so far.
       List<HttpRule> rules = known.containsKey(key) ? route.rules() : List.of();
-      var unused = new RouteTable.Builder(JsonSettings.defaults()).add(now.descriptor(), backend, rules);
+      var unused =
+          new RouteTable.Builder(JsonSettings.defaults()).add(now.descriptor(), backend, rules);
       known.put(key, now);
       failing.remove(key);
     } catch (IOException | StatusException | IllegalArgumentException e) {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import io.quorate.gateway.internal.json.MessageTable.Form;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The properties of a field that the transcoder needs, precomputed from its descriptor. */
 final class Field {
   final FieldDescriptor descriptor;
-  final Type type;
+  final FieldDescriptor.Type type;
   final int number;
   final int wireType;
 
@@ -60,9 +59,9 @@ final class Field {
     isPackable = field.isPackable();
     isPacked = field.isPacked();
     hasPresence = field.hasPresence();
-    isClosedEnum = type == Type.ENUM && field.getEnumType().isClosed();
+    isClosedEnum = type == FieldDescriptor.Type.ENUM && field.getEnumType().isClosed();
     isNullable =
-        type == Type.ENUM
+        type == FieldDescriptor.Type.ENUM
             ? field.getEnumType().getFullName().equals("google.protobuf.NullValue")
             : isMessage && Form.of(field.getMessageType()) == Form.VALUE;
     jsonLabel = label(field.getJsonName());

@@ -65,7 +65,10 @@ final class JsonInput {
   /** Moves to the start of the input, past a byte order mark (RFC 8259 §8.1). */
   void rewind() {
     boolean hasMark =
-        json.length > 2 && json[0] == (byte) 0xef && json[1] == (byte) 0xbb && json[2] == (byte) 0xbf;
+        json.length > 2
+            && json[0] == (byte) 0xef
+            && json[1] == (byte) 0xbb
+            && json[2] == (byte) 0xbf;
     reset(hasMark ? 3 : 0);
   }
 

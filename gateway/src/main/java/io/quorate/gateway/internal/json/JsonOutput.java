@@ -91,7 +91,8 @@ final class JsonOutput {
         throw new InvalidResponseException("an invalid byte at offset " + (i - start), "UTF-8");
       }
       // U+2028 and U+2029 end a line in JavaScript.
-      if (c >= 0 || (c == (byte) 0xe2 && text[i + 1] == (byte) 0x80 && (text[i + 2] & 0xfe) == 0xa8)) {
+      if (c >= 0
+          || (c == (byte) 0xe2 && text[i + 1] == (byte) 0x80 && (text[i + 2] & 0xfe) == 0xa8)) {
         put(text, from, i);
         escape(c >= 0 ? c : 0x2028 + (text[i + 2] & 1));
         from = i + length;
@@ -111,7 +112,7 @@ final class JsonOutput {
 
   void base64(byte[] data, int start, int end) {
     ByteBuffer text = Base64.getEncoder().encode(ByteBuffer.wrap(data, start, end - start));
-    put('"').put(text.array(), 0, text.limit());
+    put('"').put(text.array(), text.arrayOffset(), text.arrayOffset() + text.limit());
     put('"');
   }
 

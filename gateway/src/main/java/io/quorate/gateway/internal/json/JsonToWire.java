@@ -3,7 +3,7 @@ package io.quorate.gateway.internal.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
 import io.quorate.gateway.internal.json.JsonInput.Token;
 import io.quorate.gateway.internal.json.MessageTable.Form;
@@ -295,7 +295,7 @@ final class JsonToWire {
   }
 
   private long open(Field field) {
-    if (field.type != Type.GROUP) {
+    if (field.type != FieldDescriptor.Type.GROUP) {
       return out.open(field.number);
     }
     out.tag(field.number, WireFormat.WIRETYPE_START_GROUP);
@@ -303,7 +303,7 @@ final class JsonToWire {
   }
 
   private void close(Field field, long mark) {
-    if (field.type == Type.GROUP) {
+    if (field.type == FieldDescriptor.Type.GROUP) {
       out.tag(field.number, WireFormat.WIRETYPE_END_GROUP);
     } else {
       out.close(mark);
@@ -336,7 +336,7 @@ final class JsonToWire {
   private void map(Field field) {
     in.expect(Token.OBJECT, "an object");
     Field key = field.message().fields[0];
-    boolean isString = key.type == Type.STRING;
+    boolean isString = key.type == FieldDescriptor.Type.STRING;
     int first = keys.open();
     while (in.nextMember()) {
       int keyAt = in.tokenAt;
@@ -360,7 +360,7 @@ final class JsonToWire {
   }
 
   private void entry(Field map, Field key, Field value) {
-    if (value.type == Type.ENUM && settings.ignoresUnknown()) {
+    if (value.type == FieldDescriptor.Type.ENUM && settings.ignoresUnknown()) {
       int keyAt = in.tokenAt;
       long beforeValue = in.mark();
       in.next();

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import io.quorate.gateway.internal.json.JsonInput.Token;
 import io.quorate.gateway.internal.json.MessageTable.Form;
 import io.quorate.gateway.internal.path.PercentCode;
@@ -18,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the request messages of one {@code google.api.http} rule. The path sets its variables, the
- * body sets the whole message or one field, and the query sets the remaining fields. A path variable
- * takes precedence over the other two. Thread-safe.
+ * body sets the whole message or one field, and the query sets the remaining fields. A path
+ * variable takes precedence over the other two. Thread-safe.
  */
 public final class RequestReader {
   /** The {@code body} of a rule whose body is the whole message. */
@@ -115,7 +114,9 @@ public final class RequestReader {
   static boolean isHttpBody(MessageTable type, @Nullable Field field) {
     return field == null
         ? type.name.equals(HTTP_BODY)
-        : field.type == Type.MESSAGE && !field.isRepeated && isHttpBody(field.message(), null);
+        : field.type == FieldDescriptor.Type.MESSAGE
+            && !field.isRepeated
+            && isHttpBody(field.message(), null);
   }
 
   /** Whether the body is a {@code google.api.HttpBody} rather than JSON. */

@@ -2,7 +2,7 @@ package io.quorate.gateway.internal.json;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.quorate.gateway.internal.json.JsonInput.Token;
 
 /** Converts the current JSON token to the wire value of a scalar or enum field. */
@@ -17,11 +17,11 @@ final class ScalarReader {
    * @param isText whether the token is a map key or a parameter, in which booleans are strings
    */
   void write(Field field, JsonInput in, boolean isText, WireOutput out) {
-    if (field.type == Type.STRING) {
+    if (field.type == FieldDescriptor.Type.STRING) {
       in.expect(Token.STRING, "a string");
       out.delimited(field.number, in.end - in.start);
       out.put(in.text, in.start, in.end);
-    } else if (field.type == Type.BYTES) {
+    } else if (field.type == FieldDescriptor.Type.BYTES) {
       base64(field, in, out);
     } else {
       out.tag(field.number, field.wireType);
@@ -96,7 +96,7 @@ final class ScalarReader {
 
   /** Whether the token could be a value that a later version of the field's enum declares. */
   boolean isUnknownEnum(Field field, JsonInput in) {
-    return field.type == Type.ENUM
+    return field.type == FieldDescriptor.Type.ENUM
         && (in.token == Token.STRING || in.token == Token.NUMBER)
         && enumNumber(field, in) == UNKNOWN_ENUM;
   }

@@ -8,7 +8,7 @@ import static com.google.protobuf.WireFormat.WIRETYPE_START_GROUP;
 import static com.google.protobuf.WireFormat.WIRETYPE_VARINT;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #index} lists the <em>records</em> of one message, which are the occurrences of its
  * fields, sorted by field and then by position. The records of all open messages form a stack, and
- * callers refer to them by their index in it. Unknown fields, and fields of a oneof that a later one
- * replaces, have no records.
+ * callers refer to them by their index in it. Unknown fields, and fields of a oneof that a later
+ * one replaces, have no records.
  */
 final class WireInput {
   final byte[] wire;
@@ -31,7 +31,9 @@ final class WireInput {
   /** The index after the last record. */
   int top;
 
-  /** The field's index in the upper half; the value's offset × 2, plus 1 if packed, in the lower. */
+  /**
+   * The field's index in the upper half; the value's offset × 2, plus 1 if packed, in the lower.
+   */
   private long[] records = new long[32];
 
   WireInput(byte[] wire) {
@@ -57,7 +59,7 @@ final class WireInput {
     } else {
       for (int part = from; part < to; part++) {
         seek(holder, part);
-        scan(type, first, end, holder.type == Type.GROUP);
+        scan(type, first, end, holder.type == FieldDescriptor.Type.GROUP);
       }
     }
     if (type.oneofs > 0) {
@@ -88,7 +90,8 @@ final class WireInput {
       }
       boolean isPacked = field.isPackable && wireType == WIRETYPE_LENGTH_DELIMITED;
       // A map drops the whole entry of an undeclared value, so it has to see that value.
-      if (isPacked || (wireType == field.wireType && (type.isMapEntry || !field.excludes(varint)))) {
+      if (isPacked
+          || (wireType == field.wireType && (type.isMapEntry || !field.excludes(varint)))) {
         push((long) field.index << 32 | (long) valueAt << 1 | (isPacked ? 1 : 0));
         if (field.oneof >= 0 && field(first + field.oneof) != field.index) {
           records[first + field.oneof] = records[top - 1];
@@ -215,7 +218,10 @@ final class WireInput {
 
   private long varint() {
     long value = 0;
-    for (int shift = 0; shift < Long.SIZE && at < end; shift += 7) {
+    for (int shift = 0; shift < Long.SIZE; shift += 7) {
+      if (at >= end) {
+        throw malformed("the rest of a varint");
+      }
       byte next = wire[at++];
       value |= (next & 0x7fL) << shift;
       if (next >= 0) {

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.quorate.gateway.internal.json.MessageTable.Form;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,8 @@ final class WireToJson {
   private void message(
       MessageTable type, @Nullable Field holder, int from, int to, boolean isInline) {
     if (++depth > DEPTH_MAX) {
-      throw new InvalidResponseException("is nested too deeply", "at most " + DEPTH_MAX + " levels");
+      throw new InvalidResponseException(
+          "is nested too deeply", "at most " + DEPTH_MAX + " levels");
     }
     int first = in.index(type, holder, from, to);
     switch (type.form) {
@@ -96,7 +97,9 @@ final class WireToJson {
       return 0;
     }
     in.seek(field, record);
-    return field.type == Type.STRING || field.type == Type.BYTES ? 0 : in.number(field);
+    return field.type == FieldDescriptor.Type.STRING || field.type == FieldDescriptor.Type.BYTES
+        ? 0
+        : in.number(field);
   }
 
   private void members(MessageTable type, int first) {
@@ -154,7 +157,7 @@ final class WireToJson {
       return false;
     }
     in.seek(field, to - 1);
-    if (field.type == Type.STRING || field.type == Type.BYTES) {
+    if (field.type == FieldDescriptor.Type.STRING || field.type == FieldDescriptor.Type.BYTES) {
       text(field, in.wire, in.at, in.end);
       return in.at < in.end;
     }
@@ -180,7 +183,7 @@ final class WireToJson {
   }
 
   private void text(Field field, byte[] bytes, int start, int end) {
-    if (field.type == Type.STRING) {
+    if (field.type == FieldDescriptor.Type.STRING) {
       out.string(bytes, start, end);
     } else {
       out.base64(bytes, start, end);
@@ -239,7 +242,7 @@ final class WireToJson {
       int first = in.index(entry, map, record, record + 1);
       if (entry.fields[1].isClosedEnum && entry.fields[1].excludes(last(entry, 1, first))) {
         dropped.set(record - from);
-      } else if (key.type == Type.STRING) {
+      } else if (key.type == FieldDescriptor.Type.STRING) {
         last(entry, 0, first);
         keys.add(in.wire, in.at, in.end, record);
       } else {
@@ -273,7 +276,7 @@ final class WireToJson {
     int first = in.index(map.message(), map, record, record + 1);
     long number = last(map.message(), 0, first);
     in.top = first;
-    return map.message().fields[0].type == Type.STRING
+    return map.message().fields[0].type == FieldDescriptor.Type.STRING
         ? new String(in.wire, in.at, in.end - in.at, ISO_8859_1)
         : number;
   }
@@ -285,7 +288,9 @@ final class WireToJson {
     }
     Field kind = type.fields[in.field(first)];
     double number =
-        kind.type == Type.DOUBLE ? Double.longBitsToDouble(last(type, kind.index, first)) : 0;
+        kind.type == FieldDescriptor.Type.DOUBLE
+            ? Double.longBitsToDouble(last(type, kind.index, first))
+            : 0;
     if (!Double.isFinite(number)) {
       throw new InvalidResponseException(Double.toString(number), "a finite number in a Value");
     }

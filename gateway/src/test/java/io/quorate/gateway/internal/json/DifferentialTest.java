@@ -3,6 +3,7 @@ package io.quorate.gateway.internal.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.quorate.gateway.types.Sample;
 import io.quorate.testkit.seed.SeededRandom;
@@ -34,7 +35,9 @@ class DifferentialTest {
   private void check(int count) {
     Seeds.check(count, this::checkOne);
     if (seeds == count) {
-      assertThat(acceptedJson).as("damaged JSON that is still valid").isBetween(count / 20, count / 2);
+      assertThat(acceptedJson)
+          .as("damaged JSON that is still valid")
+          .isBetween(count / 20, count / 2);
       assertThat(acceptedWire).as("shuffled messages that are valid").isGreaterThan(count / 2);
     }
   }
@@ -46,13 +49,14 @@ class DifferentialTest {
     Oracle oracle = ORACLES.get(random.below(8) & (random.chance(0.25) ? 7 : 5));
     Sample message = messages.sample();
     ByteString wire = message.toByteString();
-    String text = oracle.printer.print(message);
+    Message dynamic = Oracle.DYNAMIC.parseFrom(wire);
+    String text = oracle.printer.print(dynamic);
     assertThat(oracle.write(wire)).isEqualTo(text);
 
     JsonFormat.Printer printer = oracle.printer;
     ByteString json =
         ByteString.copyFromUtf8(
-            random.chance(0.8) ? text : printer.printingEnumsAsInts().print(message));
+            random.chance(0.8) ? text : printer.printingEnumsAsInts().print(dynamic));
     Oracle.assertSame(Sample.parseFrom(oracle.read(json)), message, false);
     assertThat(oracle.checkJson(json)).isTrue();
     acceptedJson += oracle.checkJson(messages.damaged(json)) ? 1 : 0;

@@ -20,7 +20,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Compares the transcoder with {@code JsonFormat}, for {@link Sample} and one choice of options. */
+/**
+ * Compares the transcoder with {@code JsonFormat}, for {@link Sample} and one choice of options.
+ */
 final class Oracle {
   static final JsonSettings SETTINGS = JsonSettings.ofFiles(List.of(TypesProto.getDescriptor()));
   private static final JsonFormat.TypeRegistry TYPES =
@@ -42,9 +44,16 @@ final class Oracle {
           "(expected: @type and value)",
           "value: is missing");
 
-  /** Protobuf's parser replaces invalid UTF-8 in proto2, and cuts tags and lengths to 32 bits. */
+  /**
+   * Protobuf's parser replaces invalid UTF-8 in proto2, cuts tags and lengths to 32 bits, and may
+   * ignore the continuation bit in the tenth byte of a varint.
+   */
   private static final Pattern STRICTER_WIRE =
-      Pattern.compile("expected: (UTF-8|a tag of 32 bits|\\d{10,} more bytes)");
+      Pattern.compile(
+          "expected: (UTF-8|a tag of 32 bits|a varint of at most ten|\\d{10,} more bytes)");
+
+  static final Parser<DynamicMessage> DYNAMIC =
+      DynamicMessage.getDefaultInstance(Sample.getDescriptor()).getParserForType();
 
   final JsonFormat.Printer printer;
   private final JsonFormat.Parser parser;
@@ -80,9 +89,9 @@ final class Oracle {
 
   @Nullable Sample parsedByJsonFormat(ByteString json) {
     try {
-      Sample.Builder message = Sample.newBuilder();
+      DynamicMessage.Builder message = DynamicMessage.newBuilder(Sample.getDescriptor());
       parser.merge(json.toStringUtf8(), message);
-      return message.build();
+      return Sample.parseFrom(message.build().toByteString());
     } catch (InvalidProtocolBufferException | UninitializedMessageException e) {
       return null;
     }
@@ -120,7 +129,7 @@ final class Oracle {
 
   /** Checks any bytes, and returns whether they are a message that {@code JsonFormat} prints. */
   boolean checkWire(ByteString wire) {
-    String expected = printed(Sample.parser(), wire);
+    String expected = printed(DYNAMIC, wire);
     String json;
     try {
       json = write(wire);
@@ -134,13 +143,15 @@ final class Oracle {
     if (expected == null || isSameJson(json, expected)) {
       return expected != null;
     }
-    // Generated classes keep the old content of a message that a oneof has replaced in between.
-    String dynamic =
-        printed(DynamicMessage.getDefaultInstance(Sample.getDescriptor()).getParserForType(), wire);
-    if (dynamic != null && !isSameJson(json, dynamic)) {
-      assertThat(json).isEqualTo(dynamic);
+    // DynamicMessage keeps a map entry with an undeclared value of a closed enum; generated classes
+    // drop it, as specified. A mask path with capitals has no JSON form: JsonFormat lowers them.
+    String generated = printed(Sample.parser(), wire);
+    boolean hasMask = json.contains("Mask") || json.contains("_mask");
+    if ((generated == null || !isSameJson(json, generated))
+        && !(hasMask && json.equalsIgnoreCase(expected))) {
+      assertThat(json).isEqualTo(expected);
     }
-    return dynamic != null;
+    return true;
   }
 
   private @Nullable String printed(Parser<? extends Message> wireParser, ByteString wire) {

@@ -111,7 +111,10 @@ final class RandomMessages {
 
   private Message fields(Descriptor type, int depth) {
     DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
-    double chance = depth > DEPTH_MAX ? 0 : Math.min(0.6, (depth == 0 ? 10.0 : 3) / (type.getFields().size() + 1));
+    double chance =
+        depth > DEPTH_MAX
+            ? 0
+            : Math.min(0.6, (depth == 0 ? 10.0 : 3) / (type.getFields().size() + 1));
     for (FieldDescriptor field : type.getFields()) {
       if (!field.isRequired() && !random.chance(chance)) {
         continue;

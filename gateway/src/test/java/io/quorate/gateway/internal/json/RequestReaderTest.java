@@ -122,7 +122,8 @@ class RequestReaderTest {
   private static List<String> mask(
       JsonSettings settings, boolean isPatch, String query, String body) throws Exception {
     byte[] wire =
-        RequestReader.of(UpdateSampleRequest.getDescriptor(), "sample", List.of(), settings, isPatch)
+        RequestReader.of(
+                UpdateSampleRequest.getDescriptor(), "sample", List.of(), settings, isPatch)
             .read(Map.of(), query, "", json(body));
     return UpdateSampleRequest.parseFrom(wire).getUpdateMask().getPathsList();
   }
@@ -176,7 +177,8 @@ class RequestReaderTest {
 
   @Test
   void refusal_of_memory_ends_the_conversion() {
-    RequestReader reader = RequestReader.of(Struct.getDescriptor(), "*", List.of(), Oracle.SETTINGS);
+    RequestReader reader =
+        RequestReader.of(Struct.getDescriptor(), "*", List.of(), Oracle.SETTINGS);
     ByteString body = json("{'a':[" + "0,".repeat(100_000) + "0]}");
     IllegalStateException full = new IllegalStateException("full");
     AtomicLong charged = new AtomicLong();
@@ -205,7 +207,8 @@ class RequestReaderTest {
           Sample.newBuilder()
               .setOneSample(message)
               .addManyInt32(-depth)
-              .addManySample(Sample.newBuilder().setOneBytes(ByteString.copyFrom(new byte[120 + depth])))
+              .addManySample(
+                  Sample.newBuilder().setOneBytes(ByteString.copyFrom(new byte[120 + depth])))
               .build();
     }
     assertThat(oracle.read(ByteString.copyFromUtf8(oracle.printer.print(message))))

@@ -60,7 +60,8 @@ class ResponseWriterTest {
     Sample other = Sample.newBuilder().setChosenString("a").build();
     Sample last = Sample.newBuilder().setChosenSample(Sample.newBuilder().setOneBool(true)).build();
     assertThat(
-            oracle.write(first.toByteString().concat(other.toByteString()).concat(last.toByteString())))
+            oracle.write(
+                first.toByteString().concat(other.toByteString()).concat(last.toByteString())))
         .isEqualTo("{\"chosenSample\":{\"oneBool\":true}}");
   }
 
@@ -93,8 +94,8 @@ class ResponseWriterTest {
 
   @ParameterizedTest
   @CsvSource({
-    "08, a varint",
-    "08ffffffffffffffffffff01, a varint",
+    "08, the rest of a varint",
+    "08ffffffffffffffffffff01, a varint of at most ten bytes",
     "620561, 5 more bytes",
     "62ffffffffffffffffff01, 18446744073709551615 more bytes",
     "6201ff, UTF-8",
@@ -102,7 +103,7 @@ class ResponseWriterTest {
     "0c, a wire type",
     "0f, a wire type",
     "0b14, a wire type",
-    "0b0801, a varint",
+    "0b0801, the rest of a varint",
     "c20103000000, 4 more bytes"
   })
   void malformed_message_is_a_typed_error(String hex, String rule) {
