@@ -104,6 +104,7 @@
     <hikari.version>7.1.0</hikari.version>
     <jackson.version>3.2.0</jackson.version>
     <jakarta-transaction.version>2.0.1</jakarta-transaction.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jedis.version>8.0.2</jedis.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
@@ -244,6 +245,11 @@
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer</artifactId>
+        <version>${jazzer.version}</version>
       </dependency>
       <dependency>
         <groupId>org.testcontainers</groupId>

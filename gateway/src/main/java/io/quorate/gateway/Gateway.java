@@ -6,6 +6,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.opentelemetry.api.OpenTelemetry;
 import io.quorate.core.internal.Minimum;
 import io.quorate.gateway.internal.call.Backend;
 import io.quorate.gateway.internal.call.CallRules;
@@ -18,6 +19,7 @@ import io.quorate.gateway.internal.config.LiveRoutes;
 import io.quorate.gateway.internal.docs.DocsPages;
 import io.quorate.gateway.internal.edge.Cors;
 import io.quorate.gateway.internal.edge.Edge;
+import io.quorate.gateway.internal.edge.Features;
 import io.quorate.gateway.internal.edge.RequestMeters;
 import io.quorate.gateway.internal.guard.GuardRules;
 import io.quorate.gateway.internal.guard.Guards;
@@ -33,6 +35,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -84,7 +87,23 @@ public final class Gateway implements AutoCloseable {
    */
   public static Gateway start(Path file, ClientInterceptor... filters) throws IOException {
     requireLibraries();
-    FileGateway started = FileGateway.start(file, List.of(filters));
+    FileGateway started = FileGateway.start(file, List.of(filters), null);
+    return new Gateway(started.server(), started.routes(), started);
+  }
+
+  /**
+   * Starts a gateway from a configuration file, with tracing and OpenTelemetry metrics.
+   *
+   * @param telemetry see {@link Builder#telemetry}
+   * @param filters for the calls of all services; the first one sees them first
+   * @throws GatewayConfigException if the file is invalid
+   * @throws IOException if an address cannot be bound
+   */
+  public static Gateway start(Path file, OpenTelemetry telemetry, ClientInterceptor... filters)
+      throws IOException {
+    requireLibraries();
+    FileGateway started =
+        FileGateway.start(file, List.of(filters), Objects.requireNonNull(telemetry, "telemetry"));
     return new Gateway(started.server(), started.routes(), started);
   }
 
@@ -146,8 +165,9 @@ public final class Gateway implements AutoCloseable {
     private InetSocketAddress listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     private Optional<TlsFiles> tls = Optional.empty();
     private Set<String> origins = Set.of();
-    private Optional<String> docs = Optional.empty();
+    private Optional<DocsPages.Config> docs = Optional.empty();
     private MeterRegistry meters = new CompositeMeterRegistry();
+    private @Nullable OpenTelemetry telemetry;
 
     private Set<JsonOption> json = Set.of();
     private Set<String> ignoredParameters = Set.of();
@@ -209,7 +229,7 @@ public final class Gateway implements AutoCloseable {
      * Encrypts connections.
      *
      * @param certificates the gateway's own first, then those of its issuers, PEM
-     * @param key of the first certificate, PEM, PKCS #8
+     * @param key of the first certificate, PEM: PKCS #8, PKCS #1 or SEC 1, not encrypted
      */
     public Builder tls(Path certificates, Path key) {
       tls = Optional.of(new TlsFiles(certificates, key, Optional.empty()));
@@ -219,7 +239,8 @@ public final class Gateway implements AutoCloseable {
     /**
      * Lets scripts of web pages call it.
      *
-     * @param value origins of the pages, such as {@code https://shop.example}; {@code *} for all
+     * @param value origins of the pages, such as {@code https://shop.example}; {@code
+     *     https://*.shop.example} for its subdomains; {@code *} for all
      */
     public Builder origins(String... value) {
       origins = Stream.of(value).map(Cors::origin).collect(Collectors.toSet());
@@ -233,13 +254,23 @@ public final class Gateway implements AutoCloseable {
      * @param path such as {@code /docs}
      */
     public Builder docs(String path) {
-      docs = Optional.of(DocsPages.path(path));
+      docs = Optional.of(DocsPages.Config.open(path));
       return this;
     }
 
     /** Reports metrics of its requests. */
     public Builder meters(MeterRegistry value) {
       meters = value;
+      return this;
+    }
+
+    /**
+     * Reports a server span per request, and the request metrics, to OpenTelemetry. The span
+     * continues the client's W3C trace context and becomes the parent of the upstream call. Off by
+     * default. The gateway does not close the SDK.
+     */
+    public Builder telemetry(OpenTelemetry value) {
+      telemetry = Objects.requireNonNull(value, "telemetry");
       return this;
     }
 
@@ -292,12 +323,20 @@ public final class Gateway implements AutoCloseable {
               Optional.empty(),
               tls,
               HttpLimits.defaults(),
-              origins,
+              new Cors.Config(origins, Cors.Credentials.OF_UPSTREAM),
               docs,
-              Optional.empty());
+              Optional.empty(),
+              Features.NONE);
       RequestMemory memory = new RequestMemory(edge.limits().memoryBytes());
       return new Gateway(
-          edge.start(edge.handler(table, new RequestMeters(meters), memory)), () -> table, null);
+          edge.start(
+              edge.handler(
+                  table,
+                  new RequestMeters(meters, telemetry),
+                  memory,
+                  guards.of(edge.docsRules()))),
+          () -> table,
+          null);
     }
   }
 }

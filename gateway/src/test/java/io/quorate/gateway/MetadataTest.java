@@ -141,6 +141,24 @@ class MetadataTest {
     return bytes.toByteArray();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "https://shop.example            | true",
+        "{origins: https://shop.example} | false",
+        "[\"*\"]                         | false"
+      })
+  void only_a_plain_list_of_named_origins_leaves_credentials_to_the_service(
+      String cors, boolean isKept) throws Exception {
+    shop.serve(
+        "cors: " + cors, "headers: {response: {set: {access-control-allow-credentials: 'true'}}}");
+    HttpResponse<String> response =
+        shop.served(shop.request(TEA).header("origin", "https://shop.example"));
+    assertThat(response.headers().firstValue("access-control-allow-credentials").isPresent())
+        .isEqualTo(isKept);
+  }
+
   @Test
   void json_options_come_from_the_file_or_the_builder() throws Exception {
     shop.serve("json: {write_defaults: true, ignore_parameters: [utm_source]}", "");

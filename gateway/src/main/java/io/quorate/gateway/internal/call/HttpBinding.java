@@ -1,6 +1,8 @@
 package io.quorate.gateway.internal.call;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.quorate.gateway.internal.guard.AccessControl;
+import io.quorate.gateway.internal.json.JsonSettings;
 import io.quorate.gateway.internal.path.PathTemplate;
 
 /**
@@ -11,4 +13,10 @@ import io.quorate.gateway.internal.path.PathTemplate;
  * @param responseBody the field that the response is, or empty for the message
  */
 public record HttpBinding(
-    String verb, PathTemplate path, String body, String responseBody, MethodDescriptor method) {}
+    String verb,
+    PathTemplate path,
+    String body,
+    String responseBody,
+    MethodDescriptor method,
+    AccessControl guard,
+    JsonSettings json) {}

@@ -150,7 +150,7 @@ final class JsonRequest {
 
   private void send(ByteString json, Messages messages) {
     try {
-      messages.accept(rule.reader().read(values, query, contentType, json));
+      messages.accept(rule.reader().read(values, query, contentType, json, messages::reserve));
     } catch (InvalidRequestException e) {
       throw JsonError.of(e);
     }

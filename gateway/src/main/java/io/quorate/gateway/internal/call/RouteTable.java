@@ -36,6 +36,7 @@ public final class RouteTable {
   private final PathMatcher<JsonRule> rules;
   private final List<String> lines;
   private final List<HttpBinding> bindings;
+  private final List<ServiceDescriptor> descriptors;
 
   private RouteTable(Builder builder) {
     this.methods = Map.copyOf(builder.methods);
@@ -44,6 +45,7 @@ public final class RouteTable {
     this.rules = builder.rules.build();
     this.lines = List.copyOf(builder.lines);
     this.bindings = List.copyOf(builder.bindings);
+    this.descriptors = List.copyOf(builder.descriptors);
   }
 
   /** Collects services. */
@@ -55,6 +57,7 @@ public final class RouteTable {
     private final PathMatcher.Builder<JsonRule> rules = new PathMatcher.Builder<>();
     private final List<String> lines = new ArrayList<>();
     private final List<HttpBinding> bindings = new ArrayList<>();
+    private final List<ServiceDescriptor> descriptors = new ArrayList<>();
 
     /** No services. */
     public Builder(JsonSettings settings) {
@@ -69,6 +72,7 @@ public final class RouteTable {
      */
     public Builder add(ServiceDescriptor service, Backend backend, List<HttpRule> others) {
       services.put(service.getFullName(), backend);
+      descriptors.add(service);
       for (MethodDescriptor method : service.getMethods()) {
         String name = service.getFullName() + "/" + method.getName();
         Target target = Target.of(backend, service.getFullName(), name, type(method));
@@ -109,10 +113,18 @@ public final class RouteTable {
       try {
         PathTemplate path = PathTemplate.parse(path(rule));
         JsonRule json =
-            JsonRule.of(target, method, path, rule.getBody(), rule.getResponseBody(), settings);
+            JsonRule.of(
+                target, method, verb(rule), path, rule.getBody(), rule.getResponseBody(), settings);
         JsonRule replaced = rules.add(verb(rule), path, json);
         bindings.add(
-            new HttpBinding(verb(rule), path, rule.getBody(), rule.getResponseBody(), method));
+            new HttpBinding(
+                verb(rule),
+                path,
+                rule.getBody(),
+                rule.getResponseBody(),
+                method,
+                target.backend().guard(),
+                settings));
         lines.add(
             "%-6s %s → %s%s"
                 .formatted(
@@ -201,6 +213,17 @@ public final class RouteTable {
   /** Services whose rules are not known yet. */
   Set<String> unknown() {
     return unknown;
+  }
+
+  /** Returns the services whose descriptors are known. */
+  public List<ServiceDescriptor> descriptors() {
+    return descriptors;
+  }
+
+  /** Returns whether gRPC clients must not see or call a method of {@link #descriptors}. */
+  public boolean isHidden(MethodDescriptor method) {
+    return requireNonNull(methods.get(path(method))).rules().visibility()
+        != CallRules.Visibility.ALL;
   }
 
   /** What the rules say, in their order. */

@@ -67,7 +67,10 @@ final class Descriptors {
   }
 
   private DescriptorFiles.@Nullable Service load(
-      ServiceRoute route, Optional<RegistryAccess> etcd, Backend backend, Map<String, String> unknown) {
+      ServiceRoute route,
+      Optional<RegistryAccess> etcd,
+      Backend backend,
+      Map<String, String> unknown) {
     String place = route.descriptors().orElse(route.target());
     if (route.descriptors().isPresent() && !place.startsWith(GatewayFile.REGISTRY)) {
       return read(route.name(), Path.of(place));

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Parses the client-facing part of the configuration. */
 final class EdgeFields {
   static final List<String> NAMES =
-      List.of("listen", "status", "tls", "limits", "cors", "docs", "proxies");
+      List.of("listen", "status", "tls", "limits", "cors", "docs", "proxies", "gzip", "request_id");
 
   private static final int PORT = 8080;
   private static final Pattern SIZE = Pattern.compile("(\\d{1,4})(KiB|MiB)");
@@ -49,7 +49,8 @@ final class EdgeFields {
             .orElseGet(HttpLimits::defaults),
         Optional.ofNullable(fields.get("cors")).map(EdgeFields::cors).orElse(Cors.Config.OFF),
         Optional.ofNullable(fields.get("docs")).flatMap(each -> docs(each, fields.get("callers"))),
-        Optional.ofNullable(fields.get("proxies")).map(EdgeFields::proxies));
+        Optional.ofNullable(fields.get("proxies")).map(EdgeFields::proxies),
+        FeatureFields.read(fields));
   }
 
   private static Cors.Config cors(YamlValue value) {
@@ -64,7 +65,11 @@ final class EdgeFields {
     if (allowsCredentials && origins.contains(Cors.ANY)) {
       throw value.problem("credentials with the origin *", "named origins or patterns");
     }
-    return new Cors.Config(origins, allowsCredentials);
+    return new Cors.Config(
+        origins,
+        allowsCredentials
+            ? Cors.Credentials.ALLOWED
+            : value.isMapping() ? Cors.Credentials.DENIED : Cors.Credentials.OF_UPSTREAM);
   }
 
   private static Optional<DocsPages.Config> docs(YamlValue value, @Nullable YamlValue callers) {

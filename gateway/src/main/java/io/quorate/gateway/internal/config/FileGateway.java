@@ -51,7 +51,10 @@ public final class FileGateway implements AutoCloseable {
     LiveRoutes.Revision revision = routes.revision();
     Serving now = serving;
     if (now == null || now.revision.number() != revision.number()) {
-      now = new Serving(revision, revision.edge().handler(revision.table(), meters, memory));
+      now =
+          new Serving(
+              revision,
+              revision.edge().handler(revision.table(), meters, memory, revision.docsGuard()));
       serving = now;
     }
     return now.handler.handle(exchange);

@@ -1,5 +1,6 @@
 package io.quorate.gateway.internal.config;
 
+import io.quorate.gateway.internal.builtin.BuiltinServices;
 import io.quorate.gateway.internal.edge.Edge;
 import io.quorate.gateway.internal.guard.Callers;
 import io.quorate.gateway.internal.json.JsonSettings;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +19,7 @@ import java.util.stream.Stream;
  * @param edge the settings of the port for clients
  * @param etcd the registry, for {@code registry:///} targets
  * @param json applies the JSON options
+ * @param builtin the gateway's own gRPC services
  * @param warnings one line for each setting that is valid but probably a mistake
  */
 public record GatewayFile(
@@ -24,9 +27,11 @@ public record GatewayFile(
     Optional<RegistryAccess> etcd,
     UnaryOperator<JsonSettings> json,
     List<ServiceRoute> services,
+    BuiltinServices.Config builtin,
     List<String> warnings) {
   private static final String[] FIELDS =
-      Stream.concat(Stream.of("callers", "etcd", "json", "services"), EdgeFields.NAMES.stream())
+      Stream.concat(
+              Stream.of("callers", "etcd", "grpc", "json", "services"), EdgeFields.NAMES.stream())
           .toArray(String[]::new);
 
   /** The prefix of targets that the registry resolves. */
@@ -63,6 +68,10 @@ public record GatewayFile(
             .map(JsonFields::read)
             .orElse(UnaryOperator.identity()),
         grpc,
+        FeatureFields.builtin(
+            fields.get("grpc"),
+            grpc.stream().map(ServiceRoute::name).collect(Collectors.toSet()),
+            callers),
         List.copyOf(warnings));
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.gateway.internal.config;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
@@ -10,22 +11,24 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Timers;
 import io.quorate.gateway.GatewayConfigException;
+import io.quorate.gateway.internal.builtin.BuiltinServices;
 import io.quorate.gateway.internal.call.Backend;
 import io.quorate.gateway.internal.call.RouteTable;
 import io.quorate.gateway.internal.call.SplitChannel;
 import io.quorate.gateway.internal.call.UpstreamErrors;
 import io.quorate.gateway.internal.config.Upstreams.Way;
 import io.quorate.gateway.internal.edge.Edge;
+import io.quorate.gateway.internal.guard.AccessControl;
 import io.quorate.gateway.internal.guard.Guards;
 import io.quorate.gateway.internal.json.JsonSettings;
 import io.quorate.resilience.PolicyConfig;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -51,7 +54,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   private static final Duration ASK_AGAIN = Duration.ofSeconds(30);
 
   /** All that one request sees of the file. */
-  record Revision(long number, Edge edge, RouteTable table) {}
+  record Revision(long number, Edge edge, RouteTable table, AccessControl docsGuard) {}
 
   private final List<ClientInterceptor> filters;
 
@@ -60,6 +63,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
 
   private final Timers timers = Timers.system("quorate-gateway");
   private final ReentrantLock lock = new ReentrantLock();
+  private final BuiltinServices builtin = new BuiltinServices();
   private volatile @Nullable Revision revision;
 
   // What follows is guarded by the lock.
@@ -96,6 +100,10 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     return revision().table;
   }
 
+  BuiltinServices builtin() {
+    return builtin;
+  }
+
   /** There is one after the first {@link #change}. */
   Revision revision() {
     return requireNonNull(revision, "revision");
@@ -129,6 +137,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     var backends = new IdentityHashMap<ServiceRoute, Backend>();
     Map<String, String> unknown = new HashMap<>();
     var known = new IdentityHashMap<ServiceRoute, ServiceDescriptor>();
+    List<FileDescriptor> types = new ArrayList<>();
     for (ServiceRoute route : file.services()) {
       Backend backend = checked(route, () -> backend(route, file, ways));
       backends.put(route, backend);
@@ -137,20 +146,14 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
         Backend direct = new Backend(channel, backend.guard());
         checked(
                 route,
-                () -> Optional.ofNullable(descriptors.of(route, file.etcd(), direct, unknown)))
+                () ->
+                    Optional.ofNullable(descriptors.of(route, file.etcd(), direct, unknown, types)))
             .ifPresent(descriptor -> known.put(route, descriptor));
       }
     }
     known.forEach((route, descriptor) -> checkMethods(route, descriptor, number != changes));
     RouteTable.Builder routes =
-        new RouteTable.Builder(
-            file.json()
-                .apply(
-                    JsonSettings.of(
-                        file.services().stream()
-                            .map(known::get)
-                            .filter(Objects::nonNull)
-                            .toList())));
+        new RouteTable.Builder(file.json().apply(JsonSettings.ofFiles(types)));
     for (ServiceRoute route : file.services()) {
       Backend backend = requireNonNull(backends.get(route));
       ServiceDescriptor descriptor = known.get(route);
@@ -162,8 +165,12 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
         checked(route, () -> routes.add(descriptor, backend, route.rules()));
       }
     }
+    builtin.addTo(routes, file.builtin(), guards, this);
+    AccessControl docs = guards.of(file.edge().docsRules());
     revision =
-        new Revision(revision == null ? 1 : revision().number + 1, file.edge(), routes.build());
+        new Revision(
+            revision == null ? 1 : revision().number + 1, file.edge(), routes.build(), docs);
+    builtin.serve(file.services().stream().map(ServiceRoute::name).collect(Collectors.toSet()));
     changes = number;
     used = Set.copyOf(ways);
     upstreams.keep(used);

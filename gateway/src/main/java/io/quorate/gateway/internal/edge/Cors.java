@@ -49,11 +49,28 @@ public final class Cors implements Exchange.Handler {
    * The CORS policy.
    *
    * @param origins results of {@link Cors#origin}; CORS is off if there are none
-   * @param allowsCredentials whether pages may send cookies; never together with {@link Cors#ANY}
+   * @param credentials whether pages may send cookies; never together with {@link Cors#ANY}
    */
-  public record Config(Set<String> origins, boolean allowsCredentials) {
+  public record Config(Set<String> origins, Credentials credentials) {
     /** The gateway neither adds nor removes CORS headers. */
-    public static final Config OFF = new Config(Set.of(), false);
+    public static final Config OFF = new Config(Set.of(), Credentials.OF_UPSTREAM);
+
+    /** Denies credentials if every origin is allowed. */
+    public Config {
+      credentials = origins.contains(ANY) ? Credentials.DENIED : credentials;
+    }
+
+    private boolean allowsCredentials() {
+      return credentials == Credentials.ALLOWED;
+    }
+  }
+
+  /** Who decides on {@code Access-Control-Allow-Credentials} for an allowed origin. */
+  public enum Credentials {
+    ALLOWED,
+    DENIED,
+    /** The header of the upstream or of the route's header rules is kept. */
+    OF_UPSTREAM
   }
 
   private final Config config;
@@ -118,11 +135,15 @@ public final class Cors implements Exchange.Handler {
   }
 
   private Http2Headers apply(Http2Headers headers, @Nullable CharSequence origin) {
+    boolean allowsCredentials =
+        config.allowsCredentials()
+            || (config.credentials == Credentials.OF_UPSTREAM
+                && headers.contains(ACCESS_CONTROL_ALLOW_CREDENTIALS, "true", false));
     RESPONSE_HEADERS.forEach(headers::remove);
     if (origin != null) {
       headers.set(ACCESS_CONTROL_EXPOSE_HEADERS, exposed(headers));
       headers.set(ACCESS_CONTROL_ALLOW_ORIGIN, origin);
-      if (config.allowsCredentials) {
+      if (allowsCredentials) {
         headers.set(ACCESS_CONTROL_ALLOW_CREDENTIALS, "true");
       }
     }
@@ -132,7 +153,7 @@ public final class Cors implements Exchange.Handler {
 
   /** For a request with credentials, browsers take {@code *} as a literal header name. */
   private String exposed(Http2Headers headers) {
-    if (!config.allowsCredentials) {
+    if (!config.allowsCredentials()) {
       return GRPC_WEB + ",*";
     }
     StringBuilder names = new StringBuilder(GRPC_WEB);

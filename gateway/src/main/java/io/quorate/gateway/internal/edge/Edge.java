@@ -1,6 +1,5 @@
 package io.quorate.gateway.internal.edge;
 
-import io.quorate.core.time.Ticker;
 import io.quorate.gateway.internal.call.Dispatcher;
 import io.quorate.gateway.internal.call.RequestMemory;
 import io.quorate.gateway.internal.call.RouteTable;
@@ -25,6 +24,7 @@ import java.util.Optional;
  * @param cors the origins whose scripts may call the gateway
  * @param docs the documentation page and the OpenAPI document
  * @param proxies the trusted proxies in front of the gateway
+ * @param features compression and request ids
  */
 public record Edge(
     InetSocketAddress listen,
@@ -33,7 +33,8 @@ public record Edge(
     HttpLimits limits,
     Cors.Config cors,
     Optional<DocsPages.Config> docs,
-    Optional<Proxies.Config> proxies) {
+    Optional<Proxies.Config> proxies,
+    Features features) {
 
   /** Returns the access rules of the documentation. */
   public GuardRules docsRules() {
@@ -54,7 +55,7 @@ public record Edge(
     if (!cors.origins().isEmpty()) {
       handler = new Cors(cors, handler);
     }
-    handler = new AccessLog(Ticker.system(), meters, handler);
+    handler = features.around(handler, meters);
     return proxies.isPresent() ? new Proxies(proxies.get(), handler) : handler;
   }
 

@@ -39,7 +39,7 @@ class GuardFieldsTest {
   }
 
   private Map<String, YamlValue> fields(String yaml) throws IOException {
-    return YamlValue.read(Files.writeString(file, "{" + yaml + "}"))
+    return YamlValue.read(Files.writeString(file, "{" + yaml + "}"), Map.of())
         .fields(GuardFields.NAMES.toArray(String[]::new));
   }
 

@@ -32,8 +32,10 @@ class CorsPolicyTest {
         Stream.of("https://*.Shop.example:443", "http://*.localhost:3000", "http://old.example:80")
             .map(Cors::origin)
             .collect(Collectors.toSet());
-    Cors with = new Cors(new Cors.Config(origins, true), CorsPolicyTest::upstream);
-    Cors without = new Cors(new Cors.Config(origins, false), CorsPolicyTest::upstream);
+    Cors with =
+        new Cors(new Cors.Config(origins, Cors.Credentials.ALLOWED), CorsPolicyTest::upstream);
+    Cors without =
+        new Cors(new Cors.Config(origins, Cors.Credentials.DENIED), CorsPolicyTest::upstream);
     server =
         new HandlerServer(
             exchange ->
