@@ -10,7 +10,7 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** An exchange that passes everything on. */
+/** An exchange that delegates every method. */
 abstract class ForwardingExchange implements Exchange {
   private final Exchange next;
 
@@ -21,6 +21,16 @@ abstract class ForwardingExchange implements Exchange {
   @Override
   public Http2Headers request() {
     return next.request();
+  }
+
+  @Override
+  public boolean hasBody() {
+    return next.hasBody();
+  }
+
+  @Override
+  public String version() {
+    return next.version();
   }
 
   @Override
@@ -86,6 +96,11 @@ abstract class ForwardingExchange implements Exchange {
   @Override
   public void consumed(int bytes) {
     next.consumed(bytes);
+  }
+
+  @Override
+  public void interim(Http2Headers headers) {
+    next.interim(headers);
   }
 
   @Override

@@ -10,23 +10,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request and its response: a stream of HTTP/2, or one request of an HTTP/1.1 connection. Only
- * its event loop uses it. Headers are those of HTTP/2, with the method and path among them.
+ * A request and its response: an HTTP/2 stream, or one request of an HTTP/1.1 connection. It is
+ * confined to its event loop. Headers have the form of HTTP/2, with pseudo-headers.
  */
 public interface Exchange {
 
-  /** Answers requests. */
+  /** Handles requests. */
   @FunctionalInterface
   interface Handler {
     /**
      * Takes a request whose headers have arrived.
      *
-     * @return gets what follows
+     * @return the listener for the rest of the request
      */
     Listener handle(Exchange exchange);
   }
 
-  /** Gets what the client does after the headers. */
+  /** Receives the events of a request after its headers. */
   interface Listener {
     /**
      * A part of the body has arrived.
@@ -39,16 +39,16 @@ public interface Exchange {
     /** The request is complete. */
     void onEnd();
 
-    /** The client has gone, or wants no answer any more. Nothing follows. */
+    /** The client has disconnected, or needs no more of the response. No event follows. */
     void onCancel();
 
     /** More of the response can be written. */
     void onWritable();
 
-    /** Next to nothing of the body has arrived for {@link HttpLimits#idle}. */
+    /** Almost nothing of the body has arrived for {@link HttpLimits#idle}. */
     default void onStall() {}
 
-    /** For requests that have been answered: what follows does not matter. */
+    /** Ignores the rest of a request whose response has been sent. */
     Listener ANSWERED =
         new Listener() {
           @Override
@@ -65,13 +65,22 @@ public interface Exchange {
         };
   }
 
-  /** The headers of the request. */
+  /**
+   * Returns the request's end-to-end headers. A WebSocket handshake over HTTP/1.1 also has {@code
+   * upgrade: websocket}; other upgrades are ignored.
+   */
   Http2Headers request();
 
-  /** Where the client is. */
+  /** Returns whether a body follows the request's headers. It may turn out to be empty. */
+  boolean hasBody();
+
+  /** Returns the client's HTTP version: {@code 1.0}, {@code 1.1} or {@code 2}. */
+  String version();
+
+  /** Returns the client's address. */
   InetSocketAddress client();
 
-  /** That the client has shown; verified. */
+  /** Returns the client's verified certificate. */
   Optional<X509Certificate> certificate();
 
   /** Returns the scheme that the client used; behind a trusted proxy, the one that it reports. */
@@ -111,18 +120,24 @@ public interface Exchange {
   /** Records the authenticated caller. */
   default void authenticated(String caller) {}
 
-  /** Says with which status of gRPC the response is about to end. */
+  /** Records the gRPC status with which the response is about to end. */
   default void endsWith(Status.Code code) {}
 
-  /** The thread of this request. */
+  /** Returns the event loop of this request. */
   EventLoop eventLoop();
 
   /** Lets the client send as many more bytes. */
   void consumed(int bytes);
 
+  /** Sends a 1xx response, unless the final one has begun or the client uses HTTP/1.0. */
+  void interim(Http2Headers headers);
+
   /**
-   * Begins the response.
+   * Begins the response. A 204, a 304 and a response to HEAD are complete with their headers: a
+   * handler that does not end them in the same turn of the event loop is cancelled. A 101 accepts a
+   * WebSocket handshake; from then on {@link #data} and {@link Listener#onData} carry raw bytes.
    *
+   * @param headers are modified, so they cannot be shared between responses
    * @param isEnd whether it has no body and no trailers
    */
   void headers(Http2Headers headers, boolean isEnd);
@@ -134,15 +149,15 @@ public interface Exchange {
    */
   void data(ByteBuf data, boolean isEnd);
 
-  /** Whether the response can end with trailers, as HTTP/2 has them; else they are left out. */
+  /** Returns whether the response can end with trailers; over HTTP/1.1 they are dropped. */
   boolean hasTrailers();
 
   /** Ends the response. */
   void trailers(Http2Headers trailers);
 
-  /** Breaks a response off that has begun: the client must not take it for complete. */
+  /** Aborts the response, so that the client cannot mistake it for a complete one. */
   void reset();
 
-  /** Whether the client keeps up; else what is written waits in memory. */
+  /** Returns whether the client keeps up; otherwise further writes are buffered in memory. */
   boolean isWritable();
 }

@@ -1,5 +1,6 @@
 package io.quorate.gateway.internal.http;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -17,5 +18,20 @@ public final class Head {
   /** No headers. Names are not checked: they are constants, or keys of gRPC's metadata. */
   public static Http2Headers empty() {
     return new DefaultHttp2Headers(false, BUCKETS);
+  }
+
+  static int status(Http2Headers headers) {
+    CharSequence status = headers.status();
+    return Integer.parseInt(status, 0, status.length(), 10);
+  }
+
+  /** Returns whether the status is 204 or 304. A 204 loses its length (RFC 9110 §8.6). */
+  static boolean forbidsBody(Http2Headers headers) {
+    int status = status(headers);
+    if (status == HttpResponseStatus.NO_CONTENT.code()) {
+      headers.remove(HttpHeaderNames.CONTENT_LENGTH);
+      return true;
+    }
+    return status == HttpResponseStatus.NOT_MODIFIED.code();
   }
 }

@@ -8,39 +8,30 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http.TooLongHttpHeaderException;
-import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.handler.codec.http2.HttpConversionUtil;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A connection of HTTP/1.1: one {@link Exchange} after the other. */
+/** An HTTP/1.1 connection: one {@link Exchange} at a time, or a tunnel after a 101 response. */
 // A write that fails closes the connection, which ends its requests.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Http1Handler extends ChannelInboundHandlerAdapter {
@@ -51,13 +42,13 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
   private static final int PART_BYTES = 64 << 10;
 
   private final Duration idle;
-
+  private final HttpDate date;
   private final Exchange.Handler handler;
   private @Nullable ChannelHandlerContext context;
   private @Nullable TurnFlush flush;
   private @Nullable RequestExchange current;
 
-  /** Parts that were decoded before anybody wanted them: the decoder does not stop by itself. */
+  /** Parts that were decoded before they were needed: the decoder cannot be paused. */
   private final Queue<Object> waiting = new ArrayDeque<>();
 
   private final IdleTracker head = new IdleTracker();
@@ -67,7 +58,8 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
   private boolean isWanted;
   private boolean isDelivering;
 
-  Http1Handler(Duration idle, Exchange.Handler handler) {
+  Http1Handler(Duration idle, HttpDate date, Exchange.Handler handler) {
+    this.date = date;
     this.idle = idle;
     this.handler = handler;
   }
@@ -105,7 +97,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
       take(waiting.remove());
     }
     isDelivering = false;
-    // Reading on while a call is made shows when its client goes.
+    // Reading continues during a call in order to detect a disconnect.
     context().channel().config().setAutoRead(waiting.isEmpty());
   }
 
@@ -119,8 +111,12 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    waiting.add(message);
-    deliver();
+    if (current != null && current.isTunnel) {
+      current.tunnelled((ByteBuf) message);
+    } else {
+      waiting.add(message);
+      deliver();
+    }
   }
 
   private void take(Object message) {
@@ -139,59 +135,34 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
   private void begin(HttpRequest request) {
     head.progress();
     body.progress();
-    Throwable problem = request.decoderResult().cause();
-    if (problem != null) {
-      refuse(
-          problem instanceof TooLongHttpLineException
-              ? HttpResponseStatus.REQUEST_URI_TOO_LONG
-              : problem instanceof TooLongHttpHeaderException
-                  ? HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE
-                  : HttpResponseStatus.BAD_REQUEST);
+    HttpResponseStatus rejection = RequestDecoder.rejection(request);
+    if (rejection != null) {
+      Http2Headers response = date.addTo(Head.empty()).status(rejection.codeAsText());
+      response.add(HttpHeaderNames.CONTENT_LENGTH, "0");
+      writeHead(response.add(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE))
+          .addListener(ChannelFutureListener.CLOSE);
       return;
     }
-    Http2Headers headers = new DefaultHttp2Headers(false);
-    HttpConversionUtil.toHttp2Headers(request.headers(), headers);
-    headers.method(request.method().asciiName());
-    headers.path(path(request.uri()));
-    List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
-    if (hosts.size() > 1 || (hosts.isEmpty() && !isOld(request))) {
-      refuse(HttpResponseStatus.BAD_REQUEST); // RFC 9112 §3.2.
-      return;
-    }
-    hosts.forEach(headers::authority);
-    headers.remove(HttpHeaderNames.HOST);
-    RequestExchange exchange = new RequestExchange(request, headers);
+    RequestExchange exchange = new RequestExchange(request);
     current = exchange;
     exchange.listener = handler.handle(exchange);
-    if (HttpUtil.is100ContinueExpected(request) && !exchange.isResponseComplete) {
-      context()
-          .writeAndFlush(
-              new DefaultFullHttpResponse(
-                  HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
+    if (HttpUtil.is100ContinueExpected(request)) {
+      exchange.interim(Head.empty().status(HttpResponseStatus.CONTINUE.codeAsText()));
     }
     want();
   }
 
-  private static boolean isOld(HttpRequest request) {
-    return request.protocolVersion().equals(HttpVersion.HTTP_1_0);
-  }
-
-  /** Without the scheme and host that a client sends to a proxy. */
-  private static String path(String uri) {
-    int scheme = uri.startsWith("/") ? -1 : uri.indexOf("://");
-    if (scheme < 0) {
-      return uri;
+  private ChannelFuture writeHead(Http2Headers headers) {
+    HttpResponseStatus status = HttpResponseStatus.valueOf(Head.status(headers));
+    Http1Writer out = new Http1Writer().text("HTTP/1.1 ").text(status.codeAsText());
+    out.text(" ").text(status.reasonPhrase()).endLine();
+    for (Map.Entry<CharSequence, CharSequence> header : headers) {
+      if (header.getKey().charAt(0) != ':') {
+        out.header(header.getKey(), header.getValue());
+      }
     }
-    int slash = uri.indexOf('/', scheme + 3);
-    return slash < 0 ? "/" : uri.substring(slash);
-  }
-
-  private void refuse(HttpResponseStatus status) {
-    HttpResponse response =
-        new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.EMPTY_BUFFER);
-    response.headers().set(HttpHeaderNames.CONTENT_LENGTH, 0);
-    response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-    context().writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+    flushSoon();
+    return context().write(out.endLine().toBuffer());
   }
 
   @Override
@@ -213,7 +184,6 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-
     waiting.forEach(ReferenceCountUtil::release);
     waiting.clear();
     RequestExchange open = current;
@@ -233,7 +203,15 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     private final Http2Headers request;
     private final boolean isOldVersion;
     private final boolean hasBody;
+    private final boolean isHead;
     private boolean isKeptAlive;
+    private boolean hasResponseBegun;
+    private boolean isChunked;
+    private boolean isTunnel;
+
+    /** Whether the handler has ended the response, which can be complete earlier. */
+    private boolean isHandlerDone;
+
     private @Nullable Listener listener;
     private int unconsumed;
 
@@ -246,11 +224,11 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     /** Whether the whole response has left; the next request is read after that. */
     private boolean isResponseSent;
 
-    RequestExchange(HttpRequest request, Http2Headers headers) {
-      this.request = headers;
-      this.isOldVersion = isOld(request);
-      this.hasBody =
-          HttpUtil.isTransferEncodingChunked(request) || HttpUtil.getContentLength(request, 0L) > 0;
+    RequestExchange(HttpRequest request) {
+      this.request = RequestDecoder.headers(request);
+      this.isOldVersion = RequestDecoder.isHttp10(request);
+      this.hasBody = RequestDecoder.hasBody(request);
+      this.isHead = request.method().equals(HttpMethod.HEAD);
       this.isKeptAlive = HttpUtil.isKeepAlive(request) && !isOldVersion;
     }
 
@@ -279,8 +257,22 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
       }
     }
 
+    void tunnelled(ByteBuf data) {
+      try {
+        if (!isResponseComplete) {
+          unconsumed += data.readableBytes();
+          listener().onData(data);
+          context().channel().config().setAutoRead(unconsumed == 0);
+        }
+      } finally {
+        data.release();
+      }
+    }
+
     private void readOn() {
-      if (!isRequestComplete) {
+      if (isTunnel) {
+        context().channel().config().setAutoRead(true);
+      } else if (!isRequestComplete) {
         want();
       }
     }
@@ -288,6 +280,16 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     @Override
     public Http2Headers request() {
       return request;
+    }
+
+    @Override
+    public boolean hasBody() {
+      return hasBody;
+    }
+
+    @Override
+    public String version() {
+      return isOldVersion ? "1.0" : "1.1";
     }
 
     @Override
@@ -321,45 +323,74 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     }
 
     @Override
-    public void headers(Http2Headers headers, boolean isEnd) {
-      if (isResponseComplete) {
-        return;
-      }
-      HttpResponse response =
-          new DefaultHttpResponse(
-              HttpVersion.HTTP_1_1,
-              HttpResponseStatus.valueOf(Integer.parseInt(headers.status().toString())));
-      for (Map.Entry<CharSequence, CharSequence> header : headers) {
-        if (header.getKey().charAt(0) != ':') {
-          response.headers().add(header.getKey(), header.getValue());
-        }
-      }
-      // What the client has not sent yet would have to be read before its next request.
-      isKeptAlive &= !isDraining && (isRequestComplete || !hasBody);
-      if (isEnd) {
-        response.headers().set(HttpHeaderNames.CONTENT_LENGTH, 0);
-      } else if (!response.headers().contains(HttpHeaderNames.CONTENT_LENGTH) && !isOldVersion) {
-        HttpUtil.setTransferEncodingChunked(response, true);
-      }
-      if (!isKeptAlive) {
-        response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-      }
-      context().write(response);
-      if (isEnd) {
-        end(Unpooled.EMPTY_BUFFER);
-      } else {
-        flushSoon();
+    public void interim(Http2Headers headers) {
+      if (!hasResponseBegun && !isResponseComplete && !isOldVersion) {
+        writeHead(headers);
       }
     }
 
     @Override
+    public void headers(Http2Headers headers, boolean isEnd) {
+      if (isResponseComplete) {
+        return;
+      }
+      hasResponseBegun = true;
+      date.addTo(headers);
+      if (Head.status(headers) == HttpResponseStatus.SWITCHING_PROTOCOLS.code()) {
+        beginTunnel(headers);
+        return;
+      }
+      boolean isBodiless = Head.forbidsBody(headers) || isHead;
+      if (isEnd && !isBodiless) {
+        headers.set(HttpHeaderNames.CONTENT_LENGTH, "0");
+      } else if (!isBodiless
+          && !isOldVersion
+          && !headers.contains(HttpHeaderNames.CONTENT_LENGTH)) {
+        isChunked = true;
+        headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
+      }
+      // What the client has not sent yet would have to be read before its next request.
+      isKeptAlive &= !isDraining && (isRequestComplete || !hasBody);
+      if (!isKeptAlive) {
+        headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+      }
+      writeHead(headers);
+      if (isEnd || isBodiless) {
+        end(Unpooled.EMPTY_BUFFER);
+      }
+      if (isBodiless && !isEnd) {
+        eventLoop().execute(this::cancelUnlessDone);
+      }
+    }
+
+    private void cancelUnlessDone() {
+      if (!isHandlerDone) {
+        listener().onCancel();
+      }
+    }
+
+    private void beginTunnel(Http2Headers headers) {
+      if (!request.contains(HttpHeaderNames.UPGRADE) || !waiting.isEmpty()) {
+        // RFC 6455 §4.1: a client must wait for the response before it sends anything else.
+        context().close();
+        return;
+      }
+      isTunnel = true;
+      isKeptAlive = false;
+      headers.set(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET);
+      writeHead(headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE));
+      context().pipeline().remove(RequestDecoder.class);
+    }
+
+    @Override
     public void data(ByteBuf data, boolean isEnd) {
+      isHandlerDone |= isEnd;
       if (isResponseComplete) {
         data.release();
       } else if (isEnd) {
         end(data);
       } else {
-        write(new DefaultHttpContent(lastPart(data)));
+        write(lastPart(data), false);
         flushSoon();
       }
     }
@@ -367,15 +398,14 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     /** Writes all other parts. */
     private ByteBuf lastPart(ByteBuf data) {
       while (data.readableBytes() > PART_BYTES) {
-        write(new DefaultHttpContent(data.readRetainedSlice(PART_BYTES)));
+        write(data.readRetainedSlice(PART_BYTES), false);
       }
       return data;
     }
 
-    private ChannelFuture write(HttpContent content) {
+    private ChannelFuture write(ByteBuf data, boolean isEnd) {
       unsent++;
-      return context()
-          .write(content)
+      return Http1Writer.writeBody(context(), data, isChunked, isEnd)
           .addListener(
               written -> {
                 unsent--;
@@ -390,14 +420,12 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void trailers(Http2Headers trailers) {
-      if (!isResponseComplete) {
-        end(Unpooled.EMPTY_BUFFER);
-      }
+      data(Unpooled.EMPTY_BUFFER, true);
     }
 
     private void end(ByteBuf data) {
       isResponseComplete = true;
-      write(new DefaultLastHttpContent(lastPart(data)))
+      write(lastPart(data), true)
           .addListener(
               written -> {
                 isResponseSent = written.isSuccess();
@@ -427,13 +455,21 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void reset() {
+      isHandlerDone = true;
+      if (isResponseComplete) {
+        return;
+      }
       isResponseComplete = true;
-      context().close();
+      if (isOldVersion && context().channel().isActive()) {
+        // An orderly close would mark the end of the body, so send a TCP reset.
+        context().channel().config().setOption(ChannelOption.SO_LINGER, 0);
+      }
+      context().flush().close();
     }
 
     @Override
     public boolean isWritable() {
-      return context().channel().isWritable();
+      return !isResponseComplete && context().channel().isWritable();
     }
   }
 }

@@ -7,6 +7,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
@@ -32,16 +35,18 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A connection of HTTP/2: an {@link Exchange} for each stream. */
+/** An HTTP/2 connection: an {@link Exchange} for each stream. */
 // A write that fails closes the connection, which ends its requests.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Http2Handler extends Http2ConnectionHandler {
 
   static final class Builder extends AbstractHttp2ConnectionHandlerBuilder<Http2Handler, Builder> {
     private final HttpLimits limits;
+    private final HttpDate date;
     private final Exchange.Handler handler;
 
-    Builder(HttpLimits limits, Exchange.Handler handler) {
+    Builder(HttpLimits limits, HttpDate date, Exchange.Handler handler) {
+      this.date = date;
       this.limits = limits;
       this.handler = handler;
       Http2Connection connection = new DefaultHttp2Connection(true);
@@ -74,7 +79,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     @Override
     protected Http2Handler build(
         Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
-      Http2Handler built = new Http2Handler(decoder, encoder, settings, limits, handler);
+      Http2Handler built = new Http2Handler(decoder, encoder, settings, limits, date, handler);
       frameListener(built.new Frames());
       return built;
     }
@@ -86,6 +91,7 @@ final class Http2Handler extends Http2ConnectionHandler {
   private final Ticker ticker = Ticker.system();
   private final ResetBudget resets;
   private final Duration idle;
+  private final HttpDate date;
   private final Exchange.Handler handler;
   private final Http2Connection.PropertyKey key;
 
@@ -100,9 +106,11 @@ final class Http2Handler extends Http2ConnectionHandler {
       Http2ConnectionEncoder encoder,
       Http2Settings settings,
       HttpLimits limits,
+      HttpDate date,
       Exchange.Handler handler) {
     super(decoder, encoder, settings);
     this.idle = limits.idle();
+    this.date = date;
     this.resets = new ResetBudget(limits.streams());
     this.handler = handler;
     this.key = connection().newKey();
@@ -189,7 +197,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     }
   }
 
-  /** A broken socket is nothing for the log. */
+  /** A broken socket is not logged. */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) throws Exception {
     if (cause instanceof IOException) {
@@ -237,9 +245,16 @@ final class Http2Handler extends Http2ConnectionHandler {
       Http2Stream stream = connection().stream(streamId);
       StreamExchange exchange = stream.getProperty(key);
       if (exchange == null) {
-        exchange = new StreamExchange(stream, headers);
+        exchange = new StreamExchange(stream, headers, !isEnd);
         stream.setProperty(key, exchange);
+        CharSequence host = headers.getAndRemove(HttpHeaderNames.HOST);
+        if (host != null && headers.authority() == null) {
+          headers.authority(host); // RFC 9113 §8.3.1
+        }
         exchange.listener = handler.handle(exchange);
+        if (!isEnd && headers.contains(HttpHeaderNames.EXPECT, HttpHeaderValues.CONTINUE, true)) {
+          exchange.interim(Head.empty().status(HttpResponseStatus.CONTINUE.codeAsText()));
+        }
       }
       if (isEnd) {
         exchange.ended();
@@ -280,9 +295,14 @@ final class Http2Handler extends Http2ConnectionHandler {
     private final Http2Stream stream;
     private final Http2Headers request;
     private final boolean isHead;
+    private final boolean hasBody;
     private @Nullable Listener listener;
     private boolean isRequestComplete;
+    private boolean hasResponseBegun;
     private boolean isResponseComplete;
+
+    /** Whether the handler has ended the response, which can be complete earlier. */
+    private boolean isHandlerDone;
 
     private final long begunNanos = ticker.nanos();
     private final IdleTracker body = new IdleTracker();
@@ -291,7 +311,8 @@ final class Http2Handler extends Http2ConnectionHandler {
     /** The client's window at the last tick: it changes when bytes leave. */
     private int window;
 
-    StreamExchange(Http2Stream stream, Http2Headers request) {
+    StreamExchange(Http2Stream stream, Http2Headers request, boolean hasBody) {
+      this.hasBody = hasBody;
       this.stream = stream;
       this.request = request;
       this.isHead = "HEAD".contentEquals(String.valueOf(request.method()));
@@ -339,6 +360,16 @@ final class Http2Handler extends Http2ConnectionHandler {
     }
 
     @Override
+    public boolean hasBody() {
+      return hasBody;
+    }
+
+    @Override
+    public String version() {
+      return "2";
+    }
+
+    @Override
     public InetSocketAddress client() {
       return (InetSocketAddress) context().channel().remoteAddress();
     }
@@ -370,7 +401,29 @@ final class Http2Handler extends Http2ConnectionHandler {
     }
 
     @Override
+    public void interim(Http2Headers headers) {
+      if (!hasResponseBegun) {
+        writeHeaders(headers, false);
+      }
+    }
+
+    @Override
     public void headers(Http2Headers headers, boolean isEnd) {
+      hasResponseBegun = true;
+      boolean isBodiless = Head.forbidsBody(headers) || isHead;
+      if (isBodiless && !isEnd && !isResponseComplete) {
+        eventLoop().execute(this::cancelUnlessDone);
+      }
+      writeHeaders(date.addTo(headers), isEnd || isBodiless);
+    }
+
+    private void cancelUnlessDone() {
+      if (!isHandlerDone) {
+        listener().onCancel();
+      }
+    }
+
+    private void writeHeaders(Http2Headers headers, boolean isEnd) {
       if (!isResponseComplete) {
         written(
             encoder()
@@ -381,15 +434,13 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     @Override
     public void data(ByteBuf data, boolean isEnd) {
-      if (isResponseComplete || isHead) {
-        data.release();
-      }
+      isHandlerDone |= isEnd;
       if (isResponseComplete) {
+        data.release();
         return;
       }
-      ByteBuf sent = isHead ? Unpooled.EMPTY_BUFFER : data;
       written(
-          encoder().writeData(context(), stream.id(), sent, 0, isEnd, context().newPromise()),
+          encoder().writeData(context(), stream.id(), data, 0, isEnd, context().newPromise()),
           isEnd);
     }
 
@@ -400,7 +451,8 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     @Override
     public void trailers(Http2Headers trailers) {
-      headers(trailers, true);
+      isHandlerDone = true;
+      writeHeaders(trailers, true);
     }
 
     private void written(ChannelFuture write, boolean isEnd) {
@@ -422,6 +474,7 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     @Override
     public void reset() {
+      isHandlerDone = true;
       if (!isResponseComplete) {
         isResponseComplete = true;
         reset(Http2Error.INTERNAL_ERROR);
@@ -435,7 +488,7 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     @Override
     public boolean isWritable() {
-      return encoder().flowController().isWritable(stream);
+      return !isResponseComplete && encoder().flowController().isWritable(stream);
     }
   }
 }

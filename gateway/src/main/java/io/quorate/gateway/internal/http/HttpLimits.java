@@ -3,15 +3,16 @@ package io.quorate.gateway.internal.http;
 import java.time.Duration;
 
 /**
- * What clients may use.
+ * The limits for clients.
  *
- * @param headerBytes the largest headers of a request
- * @param streams the most requests at a time on a connection of HTTP/2
- * @param windowBytes how much of each body waits in memory at most
- * @param idle how long a connection stays open without a request, and with a response of which the
- *     client reads nothing
- * @param messageBytes the largest message
- * @param memoryBytes what the large request messages of all clients hold together
+ * @param headerBytes the maximum size of a request's headers
+ * @param streams the maximum number of concurrent requests on an HTTP/2 connection
+ * @param windowBytes the maximum that is buffered of each body
+ * @param idle how long a connection stays open without a request, or with a response that the
+ *     client does not read
+ * @param messageBytes the maximum size of a message
+ * @param memoryBytes the memory for the large request messages of all clients together
+ * @param connections the maximum number of open connections of all clients together
  */
 public record HttpLimits(
     int headerBytes,
@@ -19,9 +20,11 @@ public record HttpLimits(
     int windowBytes,
     Duration idle,
     int messageBytes,
-    long memoryBytes) {
+    long memoryBytes,
+    int connections) {
   /**
-   * 16 KiB of headers, 100 streams, 64 KiB of each body, a minute, 4 MiB, an eighth of the heap.
+   * Returns the defaults: 16 KiB of headers, 100 streams, 64 KiB of each body, a minute, 4 MiB, an
+   * eighth of the heap, and any number of connections.
    */
   public static HttpLimits defaults() {
     return new HttpLimits(
@@ -30,6 +33,7 @@ public record HttpLimits(
         64 << 10,
         Duration.ofMinutes(1),
         4 << 20,
-        Runtime.getRuntime().maxMemory() / 8);
+        Runtime.getRuntime().maxMemory() / 8,
+        Integer.MAX_VALUE);
   }
 }

@@ -12,12 +12,18 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Listens on a port and makes an {@link Exchange} of each request. */
+/** Listens on a port and creates an {@link Exchange} for each request. */
 public final class HttpServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
   private static final int REFRESH_SECONDS = 5;
   private static final int DRAIN_SECONDS = 10;
 
@@ -36,9 +42,9 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /**
-   * Starts.
+   * Starts a server.
    *
-   * @param tls for encrypted connections only; nothing for open ones
+   * @param tls empty for plain text
    * @throws IOException if the address cannot be used
    */
   public static HttpServer start(
@@ -59,21 +65,7 @@ public final class HttpServer implements AutoCloseable {
               .childOption(ChannelOption.TCP_NODELAY, true)
               .childOption(ChannelOption.SO_KEEPALIVE, true)
               .childOption(ChannelOption.ALLOCATOR, SmallHeapAllocator.INSTANCE)
-              .childHandler(
-                  new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel connection) {
-                      connections.add(connection);
-                      if (certificates != null) {
-                        connection
-                            .pipeline()
-                            .addLast(certificates.context().newHandler(connection.alloc()));
-                      }
-                      connection
-                          .pipeline()
-                          .addLast(new WriteCoalescer(), new ProtocolSelector(limits, handler));
-                    }
-                  })
+              .childHandler(new Acceptor(connections, certificates, limits, handler))
               .bind(address)
               .syncUninterruptibly()
               .channel();
@@ -92,12 +84,55 @@ public final class HttpServer implements AutoCloseable {
     }
   }
 
-  /** Where it listens. */
+  /** Sets up accepted connections, and closes those beyond {@link HttpLimits#connections}. */
+  private static final class Acceptor extends ChannelInitializer<Channel> {
+    private final ChannelGroup connections;
+    private final @Nullable ServerTls certificates;
+    private final HttpLimits limits;
+    private final Exchange.Handler handler;
+    private final HttpDate date = new HttpDate(InstantSource.system());
+    private final AtomicInteger open = new AtomicInteger();
+    private final LogThrottle refusals = new LogThrottle();
+
+    Acceptor(
+        ChannelGroup connections,
+        @Nullable ServerTls certificates,
+        HttpLimits limits,
+        Exchange.Handler handler) {
+      this.connections = connections;
+      this.certificates = certificates;
+      this.limits = limits;
+      this.handler = handler;
+    }
+
+    @Override
+    protected void initChannel(Channel connection) {
+      int limit = limits.connections();
+      if (open.getAndUpdate(count -> count < limit ? count + 1 : count) == limit) {
+        long count = refusals.count();
+        if (count > 0) {
+          LOG.warn("gateway.connections.refused limit={} count={}", limit, count);
+        }
+        var unused = connection.close();
+        return;
+      }
+      connection.closeFuture().addListener(closed -> open.decrementAndGet());
+      connections.add(connection);
+      if (certificates != null) {
+        connection.pipeline().addLast(certificates.context().newHandler(connection.alloc()));
+      }
+      connection
+          .pipeline()
+          .addLast(new WriteCoalescer(), new ProtocolSelector(limits, date, handler));
+    }
+  }
+
+  /** Returns the address that the server listens on. */
   public InetSocketAddress address() {
     return (InetSocketAddress) channel.localAddress();
   }
 
-  /** Ends each connection after its requests, or after 10 s. Others can use its threads still. */
+  /** Closes each connection after its requests, or after 10 s. The event loops keep running. */
   public void drain() {
     if (!isClosed.getAndSet(true)) {
       channel.close().syncUninterruptibly();
@@ -111,7 +146,7 @@ public final class HttpServer implements AutoCloseable {
     return connections.newCloseFuture();
   }
 
-  /** The same, and ends its threads. */
+  /** Drains the connections and stops the event loops. */
   @Override
   public void close() {
     drain();

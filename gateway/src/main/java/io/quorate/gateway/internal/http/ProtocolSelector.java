@@ -5,24 +5,24 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the first bytes of a connection: HTTP/2 begins with a text of its own. */
+/** Selects HTTP/2 if a connection starts with its preface, and HTTP/1.1 otherwise. */
 // Nobody waits until a connection is closed.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ProtocolSelector extends ByteToMessageDecoder {
   private final HttpLimits limits;
+  private final HttpDate date;
   private final Exchange.Handler handler;
   private @Nullable ScheduledFuture<?> timer;
   private boolean isDraining;
 
-  ProtocolSelector(HttpLimits limits, Exchange.Handler handler) {
+  ProtocolSelector(HttpLimits limits, HttpDate date, Exchange.Handler handler) {
+    this.date = date;
     this.limits = limits;
     this.handler = handler;
   }
@@ -54,15 +54,10 @@ final class ProtocolSelector extends ByteToMessageDecoder {
     }
     ChannelPipeline pipeline = context.pipeline();
     if (isHttp2) {
-      pipeline.addLast(new Http2Handler.Builder(limits, handler).build());
+      pipeline.addLast(new Http2Handler.Builder(limits, date, handler).build());
     } else {
-
       pipeline.addLast(
-          new HttpServerCodec(
-              new HttpDecoderConfig()
-                  .setMaxInitialLineLength(limits.headerBytes())
-                  .setMaxHeaderSize(limits.headerBytes())),
-          new Http1Handler(limits.idle(), handler));
+          new RequestDecoder(limits.headerBytes()), new Http1Handler(limits.idle(), date, handler));
     }
     if (isDraining) {
       context.fireUserEventTriggered(Drain.ANNOUNCE);
@@ -79,7 +74,7 @@ final class ProtocolSelector extends ByteToMessageDecoder {
     super.userEventTriggered(context, event);
   }
 
-  /** A failed handshake or a reset connection is the client's affair, and nothing for the log. */
+  /** A failed handshake or a reset connection is the client's problem, and is not logged. */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     context.close();

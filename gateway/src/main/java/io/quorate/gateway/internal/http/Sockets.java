@@ -12,9 +12,12 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 
-/** How sockets are used: directly by epoll on Linux, which costs less, or else by the JDK. */
+/** Selects the transport: epoll on Linux, which is cheaper, and the JDK's NIO elsewhere. */
 public final class Sockets {
   private static final boolean HAS_EPOLL = Epoll.isAvailable();
+
+  /** The value of {@code tcpi_state} for an established connection. */
+  private static final int TCP_ESTABLISHED = 1;
 
   private Sockets() {}
 
@@ -32,12 +35,31 @@ public final class Sockets {
     return HAS_EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 
-  /** Lets a channel of gRPC connect on an event loop of a server. */
+  /** Makes a gRPC channel connect on one of the server's event loops. */
   public static void connectOn(EventLoop loop, NettyChannelBuilder builder) {
     builder
         .eventLoopGroup(loop)
         .channelFactory(Sockets::connecting)
         .withOption(ChannelOption.ALLOCATOR, SmallHeapAllocator.INSTANCE);
+  }
+
+  /** Returns an unconnected socket that is registered with the calling event loop. */
+  public static Channel open(EventLoop loop) {
+    Channel channel = connecting();
+    channel.config().setAllocator(SmallHeapAllocator.INSTANCE);
+    channel.config().setOption(ChannelOption.TCP_NODELAY, true);
+    channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+    var unused = loop.register(channel);
+    return channel;
+  }
+
+  /**
+   * Asks the kernel whether the peer has closed an open connection, which the event loop would only
+   * notice in its next turn. Always false without epoll.
+   */
+  public static boolean isClosedByPeer(Channel channel) {
+    return channel instanceof EpollSocketChannel socket
+        && socket.tcpInfo().state() != TCP_ESTABLISHED;
   }
 
   private static Channel connecting() {

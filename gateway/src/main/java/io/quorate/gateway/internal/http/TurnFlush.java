@@ -3,22 +3,28 @@ package io.quorate.gateway.internal.http;
 import java.util.concurrent.Executor;
 
 /** Sends everything that a turn of the event loop writes to a connection together. */
-final class TurnFlush {
+public final class TurnFlush {
   private final Executor loop;
   private final Runnable flush;
   private boolean isDue;
 
-  TurnFlush(Executor loop, Runnable flush) {
+  /** Creates a scheduler for the flushes of one connection. */
+  public TurnFlush(Executor loop, Runnable flush) {
     this.loop = loop;
     this.flush = flush;
   }
 
-  /** At the end of this turn. */
-  void due() {
+  /** Schedules a flush for the end of this turn. */
+  public void due() {
     if (!isDue) {
       isDue = true;
       loop.execute(this::now);
     }
+  }
+
+  /** Returns whether there are writes that wait for the end of this turn. */
+  public boolean isDue() {
+    return isDue;
   }
 
   private void now() {

@@ -20,7 +20,10 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.Http2Headers;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,15 +35,33 @@ class ConnectionTest {
   private static final String GET = "GET / HTTP/1.1\r\nhost: a\r\n\r\n";
 
   private final List<Exchange> requests = new ArrayList<>();
+  private int cancellations;
   private final EmbeddedChannel connection =
       new EmbeddedChannel(
           new WriteCoalescer(),
           new ProtocolSelector(
               HttpLimits.defaults(),
+              new HttpDate(InstantSource.fixed(Instant.parse("2031-03-02T04:05:06.900Z"))),
               exchange -> {
                 requests.add(exchange);
-                return Exchange.Listener.ANSWERED;
+                return new Cancellable();
               }));
+
+  private final class Cancellable implements Exchange.Listener {
+    @Override
+    public void onData(ByteBuf data) {}
+
+    @Override
+    public void onEnd() {}
+
+    @Override
+    public void onCancel() {
+      cancellations++;
+    }
+
+    @Override
+    public void onWritable() {}
+  }
 
   @AfterEach
   void stop() {
@@ -75,6 +96,45 @@ class ConnectionTest {
               exchange.headers(Head.empty().status(Head.OK), false);
               exchange.data(Unpooled.copiedBuffer("tea", US_ASCII), true);
             });
+  }
+
+  @Test
+  void responses_and_rejections_have_a_date() {
+    String date = "date: Sun, 02 Mar 2031 04:05:06 GMT\r\n";
+    receive(GET.getBytes(US_ASCII));
+    answer(requests.getFirst());
+    assertThat(sent().toString(US_ASCII)).contains("200 OK", date);
+
+    receive("GET / HTTP/1.1\r\n\r\n".getBytes(US_ASCII));
+    assertThat(sent().toString(US_ASCII)).contains("400 Bad Request", date);
+  }
+
+  @Test
+  void head_over_http_1_ends_with_its_headers_and_cancels_an_endless_stream() {
+    receive((GET.replace("GET", "HEAD").repeat(2) + GET).getBytes(US_ASCII));
+    answer(requests.getFirst());
+    assertThat(sent().toString(US_ASCII)).endsWith("GMT\r\n\r\n");
+    assertThat(cancellations).isZero();
+
+    requests.getLast().headers(Head.empty().status(Head.OK), false);
+    assertThat(sent().toString(US_ASCII)).endsWith("GMT\r\n\r\n");
+    assertThat(cancellations).isOne();
+    assertThat(requests).hasSize(3);
+  }
+
+  @Test
+  void head_over_http_2_ends_with_its_headers_and_cancels_an_endless_stream() {
+    beginHttp2();
+    byte[] head = {2, 4, 'H', 'E', 'A', 'D', (byte) 0x86, (byte) 0x84, 0x41, 1, 'a'};
+    receive(frame(HEADERS, END_OF_STREAM_AND_HEADERS, 1, head));
+    Http2Headers response = Head.empty().status(Head.OK);
+    requests.getFirst().headers(response, false);
+
+    assertThat(Frame.all(sent())).extracting(Frame::type).containsExactly(HEADERS);
+    assertThat(connection.pipeline().get(Http2Handler.class).connection().numActiveStreams())
+        .isZero();
+    assertThat(response.get("date")).hasToString("Sun, 02 Mar 2031 04:05:06 GMT");
+    assertThat(cancellations).isOne();
   }
 
   @Test

@@ -40,7 +40,7 @@ class HttpServerTest {
   @BeforeEach
   void start() throws IOException {
     HttpLimits few =
-        new HttpLimits(1 << 10, 100, 64 << 10, Duration.ofMillis(300), 4 << 20, 4 << 20);
+        new HttpLimits(1 << 10, 100, 64 << 10, Duration.ofMillis(300), 4 << 20, 4 << 20, 100);
     server =
         HttpServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
