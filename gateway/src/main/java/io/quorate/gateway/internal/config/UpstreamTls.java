@@ -4,6 +4,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.quorate.gateway.internal.http.TlsIdentity;
+import io.quorate.gateway.internal.proxy.ClientTls;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -12,15 +13,15 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 
 /**
- * How connections to a service are encrypted.
+ * The TLS settings for connections to an upstream.
  *
- * @param trust who may issue the certificates of its servers; else those that the JDK trusts
- * @param name that they have in them; else the host of the target
- * @param certificates of the gateway, for servers that ask; given together with {@code key}
+ * @param trust the issuers of its certificates; by default those that the JDK trusts
+ * @param name the name that its certificates must have; by default the target's host
+ * @param certificates the gateway's own, for mTLS; given together with {@code key}
  */
 record UpstreamTls(
     Optional<Path> trust, Optional<String> name, Optional<Path> certificates, Optional<Path> key) {
-  /** What the files hold at one moment: when that changes, calls get new connections. */
+  /** The contents of the files. When they change, calls get new connections. */
   record Loaded(
       Optional<List<X509Certificate>> trusted, Optional<String> name, Optional<TlsIdentity> own) {
     NettyChannelBuilder channel(String target) {
@@ -48,6 +49,12 @@ record UpstreamTls(
         Optional.ofNullable(fields.get("name")).map(YamlValue::text),
         Optional.ofNullable(fields.get("certificates")).map(YamlValue::path),
         Optional.ofNullable(fields.get("key")).map(YamlValue::path));
+  }
+
+  /** Reads the files for an HTTP route, like {@link #load}. */
+  ClientTls loadForHttp() {
+    Loaded loaded = load();
+    return new ClientTls(loaded.trusted, name, loaded.own);
   }
 
   /**

@@ -1,0 +1,133 @@
+package io.quorate.gateway.internal.proxy;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.quorate.core.time.Ticker;
+import io.quorate.gateway.internal.http.LogThrottle;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One server, with its health and a pool of idle connections for each event loop. Thread-safe; each
+ * pool is confined to its loop.
+ */
+final class Endpoint {
+  static final int CONNECT_TIMEOUT_MILLIS = 3_000;
+
+  /** How long an endpoint is skipped after a failure to connect. */
+  private static final long DOWN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final int HANDSHAKE_TIMEOUT_SECONDS = 10;
+
+  private final InetSocketAddress address;
+  private final @Nullable SslContext tls;
+  private final String tlsName;
+  private final Ticker ticker = Ticker.system();
+  private final LogThrottle failures = new LogThrottle();
+
+  /** The most recently used connection comes first, so that surplus ones expire. */
+  private final Map<EventLoop, Deque<UpstreamConnection>> pools = new ConcurrentHashMap<>();
+
+  private final AtomicLong probeNanos = new AtomicLong();
+  private volatile boolean isDown;
+  private volatile boolean isClosed;
+
+  Endpoint(InetSocketAddress address, @Nullable SslContext tls, String tlsName) {
+    this.address = address;
+    this.tls = tls;
+    this.tlsName = tlsName;
+  }
+
+  InetSocketAddress address() {
+    return address;
+  }
+
+  LogThrottle failures() {
+    return failures;
+  }
+
+  /** Returns whether a request may use the endpoint: it is up, or this request probes it. */
+  boolean claim() {
+    if (!isDown) {
+      return true;
+    }
+    long now = ticker.nanos();
+    long due = probeNanos.get();
+    return now - due >= 0 && probeNanos.compareAndSet(due, now + DOWN_NANOS);
+  }
+
+  void markUp() {
+    isDown = false;
+  }
+
+  void markDown() {
+    probeNanos.set(ticker.nanos() + DOWN_NANOS);
+    isDown = true;
+  }
+
+  /** Returns a handler that verifies the server's name, or null for plain text. */
+  @Nullable SslHandler newTlsHandler(ByteBufAllocator allocator) {
+    if (tls == null) {
+      return null;
+    }
+    SSLEngine engine = tls.newEngine(allocator, tlsName, address.getPort());
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS"); // Off by default in Netty 4.1.
+    engine.setSSLParameters(parameters);
+    SslHandler handler = new SslHandler(engine);
+    handler.setHandshakeTimeout(HANDSHAKE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    return handler;
+  }
+
+  /** Takes a pooled connection that has been idle for at most the given time, if there is one. */
+  @Nullable UpstreamConnection borrow(EventLoop loop, long idleNanosMax) {
+    UpstreamConnection connection = pool(loop).pollFirst();
+    // Only a new connection shows that an endpoint is up again.
+    if (connection != null && (isDown || connection.idleNanos() > idleNanosMax)) {
+      connection.close();
+      return null;
+    }
+    return connection;
+  }
+
+  void giveBack(EventLoop loop, UpstreamConnection connection) {
+    pool(loop).addFirst(connection);
+    if (isClosed) {
+      connection.close();
+    }
+  }
+
+  void forget(EventLoop loop, UpstreamConnection connection) {
+    pool(loop).removeLastOccurrence(connection);
+  }
+
+  private Deque<UpstreamConnection> pool(EventLoop loop) {
+    Deque<UpstreamConnection> pool = pools.get(loop);
+    return pool != null ? pool : pools.computeIfAbsent(loop, none -> new ArrayDeque<>());
+  }
+
+  /** Closes idle connections now, and the others after their requests. */
+  void close() {
+    isClosed = true;
+    pools.forEach(
+        (loop, pool) -> {
+          try {
+            loop.execute(() -> List.copyOf(pool).reversed().forEach(UpstreamConnection::close));
+          } catch (RejectedExecutionException stopped) {
+            // A stopped event loop has closed its connections.
+          }
+        });
+  }
+}

@@ -1,0 +1,79 @@
+package io.quorate.gateway.internal.proxy;
+
+import io.quorate.gateway.internal.call.Canary;
+import io.quorate.gateway.internal.guard.GuardRules;
+import io.quorate.resilience.PolicyConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * A route to a plain HTTP upstream, as configured.
+ *
+ * @param hosts in lower case: names, patterns such as {@code *.shop.example}, or {@link #ANY}
+ * @param tls reads the TLS files; throws {@link IllegalArgumentException} if one is unusable
+ * @param rules the most specific first; the last one covers the whole route
+ * @param place the position in the file, as the prefix of an error message
+ */
+public record HttpRoute(
+    String name,
+    List<String> hosts,
+    RequestPath path,
+    boolean stripsPrefix,
+    HttpTarget target,
+    Supplier<ClientTls> tls,
+    HeaderEdits requestHeaders,
+    HeaderEdits responseHeaders,
+    Optional<Split> split,
+    List<Rule> rules,
+    String place) {
+  /** Stands for every host, or for every method. */
+  public static final String ANY = "";
+
+  /** A canary version, and the requests that it gets. */
+  public record Split(HttpTarget target, Canary canary) {}
+
+  /**
+   * The settings for a path prefix and a method, including those that it inherits.
+   *
+   * @param method in upper case, or {@link #ANY}
+   * @param timeout until the head of the response
+   */
+  public record Rule(
+      RequestPath path,
+      String method,
+      GuardRules guard,
+      Optional<PolicyConfig> policy,
+      Optional<Duration> timeout,
+      boolean isHidden) {
+    private String label() {
+      return (method + " " + (path.literal().isEmpty() ? "/" : path.literal())).strip();
+    }
+  }
+
+  /** Returns the access rules of the route and of all its rules. */
+  public Stream<GuardRules> guards() {
+    return rules.stream().map(Rule::guard);
+  }
+
+  /** Returns the paths, such as {@code POST /api/admin}, with neither a timeout nor a policy. */
+  public List<String> withoutTimeout() {
+    return rules.reversed().stream()
+        .filter(rule -> !rule.isHidden && rule.timeout.isEmpty() && rule.policy.isEmpty())
+        .map(Rule::label)
+        .toList();
+  }
+
+  /** Describes the route for people, with a line for each host. */
+  public List<String> lines() {
+    String canary = split.map(each -> ", canary " + each.target.text()).orElse("");
+    return hosts.stream()
+        .map(
+            host ->
+                "HTTP   %s%s/** → %s (%s%s)"
+                    .formatted(host, path.literal(), name, target.text(), canary))
+        .toList();
+  }
+}

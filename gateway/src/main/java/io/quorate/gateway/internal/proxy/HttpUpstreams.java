@@ -1,0 +1,110 @@
+package io.quorate.gateway.internal.proxy;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.gateway.GatewayConfigException;
+import io.quorate.gateway.internal.guard.Guards;
+import io.quorate.registry.Registry;
+import io.quorate.resilience.Policy;
+import io.quorate.resilience.PolicyConfig;
+import io.quorate.resilience.PolicyMeters;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Owns the connection pools and policies of HTTP routes, so that they survive reloads. Routes with
+ * the same target share them. Not thread-safe.
+ */
+public final class HttpUpstreams implements AutoCloseable {
+  private record UpstreamKey(
+      HttpTarget target, @Nullable ClientTls tls, @Nullable Registry registry) {}
+
+  private record PolicyKey(HttpTarget target, PolicyConfig config) {}
+
+  private final MeterRegistry meters;
+  private final Map<UpstreamKey, Upstream> upstreams = new HashMap<>();
+  private final Map<PolicyKey, Policy> policies = new HashMap<>();
+
+  /** Creates an owner whose policies report to the given meters. */
+  public HttpUpstreams(MeterRegistry meters) {
+    this.meters = meters;
+  }
+
+  /**
+   * Builds a table. Call {@link #keep} afterwards, whether it has succeeded or not.
+   *
+   * @param registry called only for targets in the registry
+   * @throws GatewayConfigException if a file that a route names is unusable
+   */
+  public HttpRoutes table(List<HttpRoute> routes, Guards guards, Supplier<Registry> registry) {
+    List<HttpRoutes.Binding> bindings = new ArrayList<>();
+    for (HttpRoute route : routes) {
+      try {
+        ClientTls tls = route.tls().get();
+        for (HttpRoute.Rule rule : route.rules()) {
+          bindings.add(
+              new HttpRoutes.Binding(
+                  route,
+                  rule,
+                  guards.of(rule.guard()),
+                  backend(route.target(), tls, rule, registry),
+                  route
+                      .split()
+                      .map(split -> backend(split.target(), tls, rule, registry))
+                      .orElse(null)));
+        }
+      } catch (IllegalArgumentException e) {
+        throw new GatewayConfigException(route.place() + route.name() + ": " + e.getMessage());
+      }
+    }
+    return new HttpRoutes(bindings);
+  }
+
+  private HttpRoutes.Backend backend(
+      HttpTarget target, ClientTls tls, HttpRoute.Rule rule, Supplier<Registry> registry) {
+    Upstream upstream =
+        upstreams.computeIfAbsent(
+            new UpstreamKey(
+                target,
+                target.isEncrypted() ? tls : null,
+                target.usesRegistry() ? registry.get() : null),
+            key -> new Upstream(key.target, key.tls, new Discovery(key.target, key.registry)));
+    return new HttpRoutes.Backend(
+        upstream,
+        rule.policy()
+            .map(config -> policies.computeIfAbsent(new PolicyKey(target, config), this::policy))
+            .orElse(null));
+  }
+
+  private Policy policy(PolicyKey key) {
+    Policy policy = Policy.of(key.target.text(), key.config);
+    PolicyMeters.report(policy, meters);
+    return policy;
+  }
+
+  /** Closes everything that the table in force does not use. Requests in flight still complete. */
+  public void keep(HttpRoutes inForce) {
+    Set<Upstream> used =
+        inForce.backends().map(HttpRoutes.Backend::upstream).collect(Collectors.toSet());
+    upstreams.values().stream().filter(each -> !used.contains(each)).forEach(Upstream::close);
+    upstreams.values().retainAll(used);
+    policies
+        .values()
+        .retainAll(
+            inForce
+                .backends()
+                .flatMap(each -> Stream.ofNullable(each.policy()))
+                .collect(Collectors.toSet()));
+  }
+
+  @Override
+  public void close() {
+    keep(HttpRoutes.NONE);
+  }
+}

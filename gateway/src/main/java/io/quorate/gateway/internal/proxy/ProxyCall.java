@@ -1,0 +1,344 @@
+package io.quorate.gateway.internal.proxy;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.rpc.Code;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.util.AsciiString;
+import io.quorate.gateway.internal.call.Canary;
+import io.quorate.gateway.internal.call.JsonError;
+import io.quorate.gateway.internal.http.Exchange;
+import io.quorate.gateway.internal.status.PercentText;
+import io.quorate.resilience.CallTimeoutException;
+import io.quorate.resilience.Classification;
+import io.quorate.resilience.Policy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One proxied request: its access check, its timeout, its attempts, and the flow of its body to
+ * them. Confined to the client's event loop; the callbacks of a policy are moved there.
+ */
+final class ProxyCall implements Exchange.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(ProxyCall.class);
+
+  private final Exchange exchange;
+  private final HttpRoutes.Binding binding;
+  private final RequestBody body = new RequestBody();
+
+  /** More than one only under a policy, with retries or hedging. */
+  private final List<Attempt> attempts = new ArrayList<>(1);
+
+  private @Nullable RequestHead head;
+  private @Nullable Future<?> timer;
+  private @Nullable Future<?> policyCall;
+
+  /** Bytes of the body that count against the client's window until an upstream takes them. */
+  private int unconsumed;
+
+  /** Whether the call has waited for the client's body, rather than the upstream, most recently. */
+  private volatile boolean isWaitingForClient;
+
+  private boolean isRequestComplete;
+  private boolean hasResponse;
+  private boolean isOver;
+
+  private ProxyCall(Exchange exchange, HttpRoutes.Binding binding) {
+    this.exchange = exchange;
+    this.binding = binding;
+  }
+
+  /**
+   * Checks access and forwards the request.
+   *
+   * @param target the path and query for the upstream
+   */
+  static ProxyCall start(
+      Exchange exchange, HttpRoutes.Binding binding, String method, String target) {
+    ProxyCall call = new ProxyCall(exchange, binding);
+    Metadata credentials = RequestHead.credentials(exchange.request());
+    CompletableFuture<Void> check = binding.guard().check(exchange, credentials);
+    Runnable next = () -> call.checked(check, method, target, credentials);
+    if (check.isDone()) {
+      call.onLoop(next);
+    } else {
+      var unused = check.whenComplete((none, failure) -> call.onLoop(next));
+    }
+    return call;
+  }
+
+  /** Runs a step on the event loop, and aborts the request if a bug makes the step throw. */
+  private void onLoop(Runnable step) {
+    if (!exchange.eventLoop().inEventLoop()) {
+      exchange.eventLoop().execute(() -> onLoop(step));
+      return;
+    }
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      LOG.error("gateway.call.broken route={}", routeName(), e);
+      finish();
+      exchange.reset();
+    }
+  }
+
+  private void checked(
+      CompletableFuture<Void> check, String method, String target, Metadata admitted) {
+    if (isOver) {
+      return;
+    }
+    if (check.isCompletedExceptionally()) {
+      finish();
+      if (!(check.exceptionNow() instanceof StatusRuntimeException refusal)) {
+        throw new IllegalStateException("the access check has failed", check.exceptionNow());
+      }
+      JsonError.send(exchange, refusal);
+      return;
+    }
+    RequestHead request;
+    try {
+      request = RequestHead.of(exchange, binding.route(), method, target, admitted);
+    } catch (IllegalArgumentException e) {
+      finish();
+      JsonError.send(exchange, 400, Code.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+      return;
+    }
+    head = request;
+    Optional<Duration> timeout = binding.rule().timeout();
+    if (timeout.isPresent()) {
+      timer =
+          exchange
+              .eventLoop()
+              .schedule(this::expire, timeout.get().toNanos(), TimeUnit.NANOSECONDS);
+    }
+    HttpRoutes.Backend backend = chooseVersion();
+    if (backend.policy() == null) {
+      begin(new Attempt(this, backend.upstream(), request, null));
+    } else {
+      callWith(backend.policy(), backend.upstream(), request);
+    }
+  }
+
+  private HttpRoutes.Backend chooseVersion() {
+    if (binding.canary() == null) {
+      return binding.stable();
+    }
+    Canary canary = binding.route().split().orElseThrow().canary();
+    Metadata headers = new Metadata();
+    canary.by().ifPresent(key -> copy(key, headers));
+    canary.always().ifPresent(match -> copy(match.header(), headers));
+    boolean isCanary = canary.takes(routeName(), headers);
+    exchange.split(isCanary);
+    return isCanary ? binding.canary() : binding.stable();
+  }
+
+  /** Copies a header as it is after the route's edits. */
+  private void copy(Metadata.Key<String> key, Metadata headers) {
+    HeaderEdits edits = binding.route().requestHeaders();
+    AsciiString name = AsciiString.of(key.name());
+    if (edits.drops(name)) {
+      Optional.ofNullable(edits.set().get(name)).ifPresent(value -> headers.put(key, value));
+    } else {
+      exchange
+          .request()
+          .getAll(name)
+          .forEach(value -> headers.put(key, PercentText.ofBytes(value.toString())));
+    }
+  }
+
+  private void callWith(Policy shared, Upstream upstream, RequestHead request) {
+    Policy policy =
+        binding
+            .guard()
+            .importance()
+            .map(shared::importance)
+            .orElse(shared)
+            .classify(this::classify);
+    CompletableFuture<Attempt> result =
+        (request.isRepeatable() ? policy.idempotent() : policy)
+            .callAsync(
+                () -> {
+                  CompletableFuture<Attempt> outcome = new CompletableFuture<>();
+                  Attempt attempt = new Attempt(this, upstream, request, outcome);
+                  var unused =
+                      outcome.whenComplete(
+                          (same, failure) -> onLoop(() -> ended(attempt, failure)));
+                  onLoop(() -> begin(attempt));
+                  return outcome;
+                });
+    policyCall = result;
+    var unused = result.whenComplete((winner, failure) -> onLoop(() -> decided(winner, failure)));
+  }
+
+  /** A client that uploads slowly must not open the circuit breaker for all others. */
+  private @Nullable Classification classify(@Nullable Object outcome) {
+    if (outcome instanceof CallTimeoutException && isWaitingForClient) {
+      return Classification.ignored();
+    }
+    return outcome instanceof Attempt attempt ? attempt.classification() : null;
+  }
+
+  private void begin(Attempt attempt) {
+    if (!isOver && !hasResponse) {
+      attempts.add(attempt);
+      attempt.start();
+    }
+  }
+
+  /** Drops an attempt that has failed, or that the policy has cancelled. */
+  private void ended(Attempt attempt, @Nullable Throwable failure) {
+    if (failure != null) {
+      attempt.abort();
+    }
+  }
+
+  private void decided(@Nullable Attempt winner, @Nullable Throwable failure) {
+    policyCall = null;
+    if (isOver) {
+      return;
+    }
+    if (winner != null) {
+      choose(winner);
+    } else if (failure instanceof CallTimeoutException) {
+      expire();
+    } else {
+      fail(UpstreamFailure.of(requireNonNull(failure)));
+    }
+  }
+
+  /** Relays the response of one attempt, and aborts the others. */
+  void choose(Attempt winner) {
+    hasResponse = true;
+    cancelTimer();
+    if (attempts.size() > 1) {
+      attempts.remove(winner);
+      attempts.forEach(Attempt::abort);
+      attempts.clear();
+      attempts.add(winner);
+    }
+    winner.relay(binding.route().responseHeaders());
+  }
+
+  private void expire() {
+    if (!attempts.isEmpty() && !isWaitingForClient) {
+      attempts.getLast().logTimeout();
+    }
+    fail(UpstreamFailure.timeout());
+  }
+
+  void fail(UpstreamFailure failure) {
+    finish();
+    failure.sendTo(exchange);
+  }
+
+  /** Releases everything that the call holds; the caller ends the response. */
+  void finish() {
+    isOver = true;
+    cancelTimer();
+    if (policyCall != null) {
+      policyCall.cancel(false);
+    }
+    attempts.forEach(Attempt::abort);
+  }
+
+  private void cancelTimer() {
+    if (timer != null) {
+      timer.cancel(false);
+      timer = null;
+    }
+  }
+
+  Exchange exchange() {
+    return exchange;
+  }
+
+  String routeName() {
+    return binding.route().name();
+  }
+
+  RequestBody body() {
+    return body;
+  }
+
+  boolean isRequestComplete() {
+    return isRequestComplete;
+  }
+
+  @Override
+  public void onData(ByteBuf data) {
+    if (isOver) {
+      return;
+    }
+    unconsumed += data.readableBytes();
+    isWaitingForClient = false;
+    body.add(data, bytesToKeep());
+    for (int i = 0; i < attempts.size(); i++) {
+      attempts.get(i).send(data.retainedSlice(), false);
+    }
+    onUpstreamWritable();
+  }
+
+  private int bytesToKeep() {
+    if (hasResponse) {
+      return 0;
+    }
+    if (attempts.isEmpty() || !attempts.getLast().hasSent()) {
+      return Integer.MAX_VALUE;
+    }
+    return requireNonNull(head, "head").isIdempotent() ? RequestBody.REPLAY_BYTES_MAX : 0;
+  }
+
+  /** Lets the client send more if an upstream keeps up. Hedged requests have small bodies. */
+  void onUpstreamWritable() {
+    for (int i = 0; i < attempts.size(); i++) {
+      if (attempts.get(i).isWritable()) {
+        int bytes = unconsumed;
+        unconsumed = 0;
+        isWaitingForClient = !isRequestComplete;
+        exchange.consumed(bytes);
+        return;
+      }
+    }
+  }
+
+  @Override
+  public void onEnd() {
+    isRequestComplete = true;
+    isWaitingForClient = false;
+    if (head != null && head.isChunked()) {
+      attempts.forEach(attempt -> attempt.send(Unpooled.EMPTY_BUFFER, true));
+    }
+  }
+
+  @Override
+  public void onCancel() {
+    finish();
+  }
+
+  @Override
+  public void onWritable() {
+    if (hasResponse) {
+      attempts.getFirst().onClientWritable();
+    }
+  }
+
+  @Override
+  public void onStall() {
+    if (!isOver && !hasResponse && isWaitingForClient) {
+      finish();
+      JsonError.send(
+          exchange, 408, Code.DEADLINE_EXCEEDED, "the body arrives too slowly (expected: its end)");
+    }
+  }
+}

@@ -1,0 +1,275 @@
+package io.quorate.gateway.internal.proxy;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseDecoder;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
+import io.quorate.core.time.Ticker;
+import io.quorate.gateway.internal.http.Http1Writer;
+import io.quorate.gateway.internal.http.Sockets;
+import io.quorate.gateway.internal.http.TurnFlush;
+import java.io.EOFException;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An HTTP/1.1 connection to an endpoint, which serves one {@link Attempt} at a time. Confined to
+ * its event loop.
+ */
+// A failed write shows on the reading side, after any response that has already arrived.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class UpstreamConnection extends ChannelInboundHandlerAdapter {
+  static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+  private static final int HEAD_BYTES_MAX = 64 << 10;
+  private static final int PART_BYTES_MAX = 64 << 10;
+
+  private final Endpoint endpoint;
+  private final EventLoop loop;
+  private final Channel channel;
+  private final TurnFlush flush;
+  private final Ticker ticker = Ticker.system();
+
+  /** Null while the connection is idle or closed. */
+  private @Nullable Attempt attempt;
+
+  private long idleSinceNanos;
+  private boolean isReused;
+
+  /** Whether a byte of the current request may have left this process. */
+  private boolean hasSent;
+
+  /** Whether a byte has arrived in response to the current request. */
+  private boolean hasReceived;
+
+  /**
+   * Creates an unconnected socket.
+   *
+   * @throws ChannelException if the process has no file descriptor left
+   */
+  UpstreamConnection(Endpoint endpoint, EventLoop loop) {
+    this.endpoint = endpoint;
+    this.loop = loop;
+    this.channel = Sockets.open(loop);
+    this.flush = new TurnFlush(loop, this::flushNow);
+  }
+
+  Endpoint endpoint() {
+    return endpoint;
+  }
+
+  boolean isReused() {
+    return isReused;
+  }
+
+  boolean hasSent() {
+    return hasSent;
+  }
+
+  boolean hasReceived() {
+    return hasReceived;
+  }
+
+  long idleNanos() {
+    return ticker.nanos() - idleSinceNanos;
+  }
+
+  /** Serves an attempt, after connecting unless the connection comes from the pool. */
+  void begin(Attempt next) {
+    attempt = next;
+    hasSent = false;
+    hasReceived = false;
+    if (isReused) {
+      next.onConnected();
+      return;
+    }
+    channel.config().setConnectTimeoutMillis(Endpoint.CONNECT_TIMEOUT_MILLIS);
+    // A server may respond and close before it has read the body; its response must still be read.
+    channel.config().setOption(ChannelOption.AUTO_CLOSE, false);
+    SslHandler tls = endpoint.newTlsHandler(channel.alloc());
+    if (tls != null) {
+      channel.pipeline().addFirst(tls);
+      tls.handshakeFuture().addListener(this::established);
+    }
+    channel.pipeline().addLast(new Decoder(), this);
+    channel
+        .connect(endpoint.address())
+        .addListener(
+            connected -> {
+              if (tls == null || !connected.isSuccess()) {
+                established(connected);
+              }
+            });
+  }
+
+  private void established(Future<?> result) {
+    if (!result.isSuccess()) {
+      fail(result.cause());
+    } else if (attempt != null) {
+      long period = IDLE_NANOS_MAX / 2;
+      Future<?> timer =
+          loop.scheduleWithFixedDelay(this::expire, period, period, TimeUnit.NANOSECONDS);
+      channel.closeFuture().addListener(closed -> timer.cancel(false));
+      endpoint.markUp();
+      requireNonNull(attempt).onConnected();
+    }
+  }
+
+  private void expire() {
+    if (attempt == null && idleNanos() > IDLE_NANOS_MAX) {
+      close();
+    }
+  }
+
+  /** Writes bytes at the end of this turn of the event loop, and releases them. */
+  void write(ByteBuf data, boolean isChunked, boolean isEnd) {
+    Http1Writer.writeBody(channel, data, isChunked, isEnd);
+    flush.due();
+  }
+
+  private void flushNow() {
+    if (attempt == null) {
+      return;
+    }
+    // The last moment at which a request that must not be repeated can move to another connection.
+    if (!hasSent
+        && (!channel.isActive() || (!attempt.isRepeatable() && Sockets.isClosedByPeer(channel)))) {
+      fail(new EOFException("the server closed the connection before the request was sent"));
+      return;
+    }
+    hasSent = true;
+    channel.flush();
+  }
+
+  boolean isWritable() {
+    return channel.isWritable();
+  }
+
+  void setReading(boolean isReading) {
+    channel.config().setAutoRead(isReading);
+  }
+
+  /** Returns the connection to the pool after a complete request and response. */
+  void release() {
+    if (!channel.isActive()
+        || channel.bytesBeforeUnwritable() < channel.config().getWriteBufferHighWaterMark()
+        || flush.isDue()) {
+      close(); // The server has responded without reading all of the request.
+      return;
+    }
+    attempt = null;
+    isReused = true;
+    idleSinceNanos = ticker.nanos();
+    setReading(true);
+    endpoint.giveBack(loop, this);
+  }
+
+  /** Closes the connection without notifying its attempt. */
+  void close() {
+    if (attempt == null) {
+      endpoint.forget(loop, this);
+    }
+    attempt = null;
+    channel.close();
+  }
+
+  /** Closes a tunnel after the bytes that are still buffered, if the server reads them in time. */
+  void closeAfterWrites() {
+    attempt = null;
+    idleSinceNanos = ticker.nanos();
+    channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> channel.close());
+  }
+
+  /** Closes the connection and notifies its attempt. */
+  void fail(Throwable cause) {
+    Attempt failed = attempt;
+    close();
+    if (failed != null) {
+      failed.onBroken(cause);
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    try {
+      if (message instanceof HttpObject part && part.decoderResult().isFailure()) {
+        fail(part.decoderResult().cause());
+      } else if (attempt != null) {
+        attempt.onMessage(message);
+      }
+    } finally {
+      ReferenceCountUtil.release(message);
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (attempt != null && channel.isWritable()) {
+      attempt.onWritable();
+    }
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof SslCloseCompletionEvent) {
+      context.close(); // A server may wait for this before it closes the socket.
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    fail(new EOFException("the server closed the connection before the end of the response"));
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    fail(cause);
+  }
+
+  private final class Decoder extends HttpResponseDecoder {
+    Decoder() {
+      super(
+          new HttpDecoderConfig().setMaxHeaderSize(HEAD_BYTES_MAX).setMaxChunkSize(PART_BYTES_MAX));
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
+        throws Exception {
+      if (attempt == null || !hasSent) {
+        // These bytes would be taken for the response to the next request.
+        in.skipBytes(in.readableBytes());
+        fail(new IOException("the server sent bytes that no request has asked for"));
+        return;
+      }
+      hasReceived = true;
+      super.decode(context, in, out);
+    }
+
+    @Override
+    protected boolean isContentAlwaysEmpty(HttpMessage message) {
+      return attempt == null || attempt.isBodiless(((HttpResponse) message).status().code());
+    }
+
+    /** Older versions of Netty would drop {@code Content-Length} and go on. */
+    @Override
+    protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {
+      throw new IllegalArgumentException("both Transfer-Encoding and Content-Length");
+    }
+  }
+}
