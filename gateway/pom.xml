@@ -8,7 +8,7 @@
   </parent>
   <artifactId>quorate-gateway</artifactId>
   <name>Quorate gateway</name>
-  <description>HTTP and JSON for gRPC services: transcoding by google.api.http.</description>
+  <description>An API gateway for gRPC and HTTP services, with JSON transcoding by google.api.http.</description>
 
   <properties>
     <unpublished>false</unpublished>

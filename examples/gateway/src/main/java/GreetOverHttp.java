@@ -12,6 +12,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.List;
 
 /** A service speaks gRPC, its client HTTP and JSON. */
@@ -34,8 +35,9 @@ public class GreetOverHttp {
 
     var port = Integer.parseInt(System.getenv().getOrDefault("GATEWAY_PORT", "0"));
     var address = new InetSocketAddress("localhost", port);
+    var builder = Gateway.builder().listen(address).timeout(Duration.ofSeconds(30));
 
-    try (var gateway = Gateway.builder().listen(address).service(greeter, channel).start()) {
+    try (var gateway = builder.service(greeter, channel).start()) {
       var client = HttpClient.newHttpClient();
       var base = "http://localhost:" + gateway.address().getPort();
       for (var path : List.of("/v1/greetings/Ann", "/v1/greetings/Ann?language=fr", "/v1/Ann")) {

@@ -65,10 +65,12 @@ final class ShopGateway {
           - name: quorate.demo.Orders
             to: registry:///order
             descriptors: shop.pb
+            timeout: 30s
             importance: critical
           - name: quorate.demo.Stock
             to: registry:///stock?version=1
             descriptors: shop.pb
+            timeout: 30s
             canary:
               to: registry:///stock?version=2
               percent: %d

@@ -44,15 +44,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A port for clients that speak HTTP and JSON, gRPC or gRPC-Web, over HTTP/1.1 or HTTP/2.
+ * An API gateway with one port for HTTP/JSON, gRPC and gRPC-Web clients, over HTTP/1.1 or HTTP/2.
+ * Thread-safe.
  *
- * <p>Requests with JSON are mapped to methods by the rules of {@code google.api.http} in the
- * services; messages of gRPC go through as they are. Any thread.
+ * <p>JSON requests are transcoded to gRPC by the {@code google.api.http} rules of the services, and
+ * gRPC messages are forwarded unchanged. A gateway that is started from a file can also proxy plain
+ * HTTP services.
  *
- * <p>A filter is an interceptor of gRPC. It sees a call after the guards have let it pass: its
- * headers say in {@code quorate-caller} who makes it, and in {@code forwarded} from where. What it
- * refuses by a {@link io.grpc.StatusRuntimeException} is answered in the client's own protocol.
- * Filters run on the threads that serve connections, and must not block.
+ * <p>A filter is a gRPC interceptor, and applies to the calls of gRPC services after authentication
+ * and rate limiting. The header {@code quorate-caller} names the caller, and {@code forwarded} its
+ * address. A filter rejects a call by throwing a {@link io.grpc.StatusRuntimeException}, which the
+ * client gets in its own protocol. Filters run on event loops and must not block.
  */
 public final class Gateway implements AutoCloseable {
   private final HttpServer server;
@@ -72,18 +74,18 @@ public final class Gateway implements AutoCloseable {
         Gateway.class, Minimum.GRPC_DISCOVERY, Minimum.PROTOBUF, Minimum.NETTY, Minimum.MICROMETER);
   }
 
-  /** A gateway for services that this program knows. */
+  /** Returns a builder for a gateway that is embedded in an application. */
   public static Builder builder() {
     requireLibraries();
     return new Builder();
   }
 
   /**
-   * Starts a gateway that a file describes.
+   * Starts a gateway from a configuration file.
    *
    * @param filters for the calls of all services; the first one sees them first
-   * @throws GatewayConfigException if something in the file is wrong
-   * @throws IOException if it cannot listen there
+   * @throws GatewayConfigException if the file is invalid
+   * @throws IOException if an address cannot be bound
    */
   public static Gateway start(Path file, ClientInterceptor... filters) throws IOException {
     requireLibraries();
@@ -108,9 +110,9 @@ public final class Gateway implements AutoCloseable {
   }
 
   /**
-   * The paths that a file describes and their methods, for people.
+   * Validates a configuration file, and returns a readable line for each of its routes.
    *
-   * @throws GatewayConfigException if something in the file is wrong
+   * @throws GatewayConfigException if the file is invalid
    */
   public static List<String> routes(Path file) {
     requireLibraries();
@@ -121,11 +123,11 @@ public final class Gateway implements AutoCloseable {
   }
 
   /**
-   * Does what another file says, or the same one after a change. Calls that have begun end as they
-   * would have. What a connection depends on needs a restart: {@code listen}, {@code status},
-   * {@code tls} and {@code limits}; new certificates do not.
+   * Replaces the configuration atomically. Calls in flight complete under the previous one. Changes
+   * to {@code listen}, {@code status}, {@code tls} and {@code limits} need a restart; renewed
+   * certificates do not.
    *
-   * @throws GatewayConfigException if something in the file is wrong; then nothing changes
+   * @throws GatewayConfigException if the file is invalid; nothing changes in that case
    * @throws IllegalStateException if it was not started from a file
    */
   public void reload(Path path) {
@@ -135,19 +137,19 @@ public final class Gateway implements AutoCloseable {
     file.change(path);
   }
 
-  /** Where it listens. */
+  /** Returns the address that the gateway listens on. */
   public InetSocketAddress address() {
     return server.address();
   }
 
-  /** The paths that are in force and their methods, and services whose paths are not known yet. */
+  /** Returns a line for each active route, and for each service that lacks its descriptor. */
   public List<String> routes() {
     return routes.get().lines();
   }
 
   /**
-   * Takes no new calls, and ends after those in flight, 10 s later at most. Channels that a program
-   * has given to it stay open.
+   * Stops accepting connections, and waits up to 10 s for the calls in flight. Channels that the
+   * application has passed in stay open.
    */
   @Override
   public void close() {
@@ -158,7 +160,7 @@ public final class Gateway implements AutoCloseable {
     }
   }
 
-  /** Says what a gateway serves. */
+  /** Configures an embedded gateway. Not thread-safe. */
   public static final class Builder {
     private final Map<ServiceDescriptor, Backend> services = new LinkedHashMap<>();
     private final Guards guards = new Guards();
@@ -219,14 +221,14 @@ public final class Gateway implements AutoCloseable {
       return value;
     }
 
-    /** Where to listen; otherwise a free port of the loopback interface. */
+    /** Sets the address to listen on; by default a free port of the loopback interface. */
     public Builder listen(InetSocketAddress value) {
       listen = value;
       return this;
     }
 
     /**
-     * Encrypts connections.
+     * Terminates TLS.
      *
      * @param certificates the gateway's own first, then those of its issuers, PEM
      * @param key of the first certificate, PEM: PKCS #8, PKCS #1 or SEC 1, not encrypted
@@ -237,7 +239,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Lets scripts of web pages call it.
+     * Enables CORS.
      *
      * @param value origins of the pages, such as {@code https://shop.example}; {@code
      *     https://*.shop.example} for its subdomains; {@code *} for all
@@ -258,7 +260,7 @@ public final class Gateway implements AutoCloseable {
       return this;
     }
 
-    /** Reports metrics of its requests. */
+    /** Reports request metrics to a Micrometer registry. */
     public Builder meters(MeterRegistry value) {
       meters = value;
       return this;
@@ -275,7 +277,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Serves a service.
+     * Adds a gRPC service.
      *
      * @param service from the generated code or from a descriptor
      * @param channel to the servers of the service
@@ -297,9 +299,9 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Starts.
+     * Starts the gateway.
      *
-     * @throws IOException if it cannot listen there
+     * @throws IOException if an address cannot be bound
      */
     public Gateway start() throws IOException {
       RouteTable.Builder routes =

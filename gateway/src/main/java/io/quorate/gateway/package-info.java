@@ -1,6 +1,6 @@
 /**
- * HTTP and JSON for gRPC services: {@link io.quorate.gateway.Gateway} listens on one port for
- * clients that speak JSON, gRPC or gRPC-Web.
+ * An API gateway for gRPC and HTTP services. {@link io.quorate.gateway.Gateway} starts one, from a
+ * configuration file or a builder.
  */
 @NullMarked
 package io.quorate.gateway;

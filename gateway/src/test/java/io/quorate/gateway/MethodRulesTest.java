@@ -112,6 +112,19 @@ class MethodRulesTest {
   }
 
   @Test
+  void documentation_and_reflection_leave_out_a_hidden_method() throws Exception {
+    Gateway gateway =
+        shop.serve(
+            "docs: /docs\ngrpc: {reflection: true}", "rules: [{method: GetPicture, hidden: true}]");
+    assertThat(shop.get("/docs/openapi.json").join().body())
+        .contains("GetItem")
+        .doesNotContain("GetPicture");
+    // A gateway in front learns the methods by reflection.
+    Gateway front = shop.serve("", "to: 127.0.0.1:" + gateway.address().getPort());
+    assertThat(String.join("\n", front.routes())).contains("GetItem").doesNotContain("GetPicture");
+  }
+
+  @Test
   void the_route_for_all_services_has_rules_for_methods_and_whole_services() throws Exception {
     Gateway gateway = shop.serve("", "");
     Path file =

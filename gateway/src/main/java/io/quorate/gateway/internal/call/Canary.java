@@ -68,7 +68,7 @@ public record Canary(int millionths, Optional<Metadata.Key<String>> by, Optional
    *
    * @param service its name: a user who meets one canary first does not meet all of them first
    */
-  boolean takes(String service, Metadata headers) {
+  public boolean takes(String service, Metadata headers) {
     if (always.isPresent() && always.get().matches(headers)) {
       return true;
     }

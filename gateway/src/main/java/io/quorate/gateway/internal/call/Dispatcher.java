@@ -106,8 +106,17 @@ public final class Dispatcher implements Exchange.Handler {
         result = table.match("GET", path); // RFC 9110 §9.3.2: all but the body.
       }
     } catch (IllegalArgumentException e) {
+      Exchange.Listener proxied = table.fallback().apply(exchange);
+      if (proxied != null) {
+        return proxied;
+      }
       JsonError.send(exchange, 400, Code.INVALID_ARGUMENT, "path: " + e.getMessage());
       return Exchange.Listener.ANSWERED;
+    }
+    Exchange.Listener proxied =
+        result instanceof PathMatcher.Found ? null : table.fallback().apply(exchange);
+    if (proxied != null) {
+      return proxied;
     }
     return switch (result) {
       case PathMatcher.Found<JsonRule> found -> transcode(exchange, found, query);

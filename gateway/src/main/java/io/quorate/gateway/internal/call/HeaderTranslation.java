@@ -128,7 +128,7 @@ final class HeaderTranslation {
     String address = NetUtil.toAddressString(client);
     metadata.put(
         FORWARDED, client instanceof Inet6Address ? "for=\"[" + address + "]\"" : "for=" + address);
-    metadata.put(VIA, exchange.hasTrailers() ? "2 quorate" : "1.1 quorate");
+    metadata.put(VIA, exchange.version() + " quorate");
     metadata.put(SCHEME, exchange.scheme().toString());
     CharSequence host = exchange.host();
     if (host != null) {

@@ -19,10 +19,11 @@ import io.quorate.gateway.internal.json.InvalidRequestException;
 import io.quorate.gateway.internal.json.JsonSettings;
 import io.quorate.gateway.internal.json.ResponseWriter;
 import io.quorate.gateway.internal.status.HttpStatusCode;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Errors as {@code google.rpc.Status} in JSON. */
-final class JsonError {
+public final class JsonError {
   private static final JsonSettings DEFAULTS = JsonSettings.defaults();
 
   private JsonError() {}
@@ -80,7 +81,14 @@ final class JsonError {
     exchange.data(Unpooled.wrappedBuffer(body.asReadOnlyByteBuffer()), true);
   }
 
-  static void send(Exchange exchange, int httpStatus, Code code, String message) {
+  /** Sends a refusal of the gateway, with its trailers as headers. */
+  public static void send(Exchange exchange, StatusRuntimeException refusal) {
+    Metadata trailers = Objects.requireNonNullElseGet(refusal.getTrailers(), Metadata::new);
+    send(exchange, HeaderTranslation.toHeaders(trailers), refusal.getStatus(), trailers, DEFAULTS);
+  }
+
+  /** Sends an error of the gateway as the whole response. */
+  public static void send(Exchange exchange, int httpStatus, Code code, String message) {
     send(exchange, httpStatus, Head.empty(), code, message);
   }
 

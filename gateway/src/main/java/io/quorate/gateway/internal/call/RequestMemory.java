@@ -3,10 +3,17 @@ package io.quorate.gateway.internal.call;
 import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The bytes that the large request messages of all clients may hold together. Any thread. */
+/**
+ * Accounts for the memory that the large requests of all clients hold together. Thread-safe.
+ *
+ * <p>Transcoding takes several times the size of a request, while the limit may be as low as one
+ * message. So the only large request may exceed the limit, up to a quarter of the heap.
+ */
 public final class RequestMemory {
-  /** What each call has without asking: flow control lets as much wait anyway. */
+  /** What each call may hold without being counted; flow control buffers as much anyway. */
   private static final int FREE_BYTES = 64 << 10;
+
+  private static final long ALONE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
 
   private final long limitBytes;
   private final AtomicLong usedBytes = new AtomicLong();
@@ -24,7 +31,8 @@ public final class RequestMemory {
     void add(int more) {
       long before = counted();
       bytes += more;
-      if (counted() > before && usedBytes.addAndGet(counted() - before) > limitBytes) {
+      long used = counted() > before ? usedBytes.addAndGet(counted() - before) : 0;
+      if (used > limitBytes && (used != counted() || used > ALONE_BYTES_MAX)) {
         throw Status.UNAVAILABLE
             .withDescription(
                 "large requests hold more than %d bytes (expected: another attempt later)"

@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.ExtensionLite;
 import io.grpc.MethodDescriptor.MethodType;
+import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.json.JsonSettings;
 import io.quorate.gateway.internal.path.PathMatcher;
 import io.quorate.gateway.internal.path.PathTemplate;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,7 @@ public final class RouteTable {
   private final List<String> lines;
   private final List<HttpBinding> bindings;
   private final List<ServiceDescriptor> descriptors;
+  private final Function<Exchange, Exchange.@Nullable Listener> fallback;
 
   private RouteTable(Builder builder) {
     this.methods = Map.copyOf(builder.methods);
@@ -46,6 +49,7 @@ public final class RouteTable {
     this.lines = List.copyOf(builder.lines);
     this.bindings = List.copyOf(builder.bindings);
     this.descriptors = List.copyOf(builder.descriptors);
+    this.fallback = builder.fallback;
   }
 
   /** Collects services. */
@@ -58,6 +62,7 @@ public final class RouteTable {
     private final List<String> lines = new ArrayList<>();
     private final List<HttpBinding> bindings = new ArrayList<>();
     private final List<ServiceDescriptor> descriptors = new ArrayList<>();
+    private Function<Exchange, Exchange.@Nullable Listener> fallback = exchange -> null;
 
     /** No services. */
     public Builder(JsonSettings settings) {
@@ -103,6 +108,14 @@ public final class RouteTable {
       lines.add(service + ": its paths are not known yet: " + why);
       services.put(service, backend);
       unknown.add(service);
+      return this;
+    }
+
+    /** Sets the handler for requests that no service takes; it returns null to decline one. */
+    public Builder fallback(
+        Function<Exchange, Exchange.@Nullable Listener> handler, List<String> description) {
+      fallback = handler;
+      lines.addAll(description);
       return this;
     }
 
@@ -210,8 +223,12 @@ public final class RouteTable {
     return rules.match(method, path);
   }
 
+  Function<Exchange, Exchange.@Nullable Listener> fallback() {
+    return fallback;
+  }
+
   /** Services whose rules are not known yet. */
-  Set<String> unknown() {
+  public Set<String> unknown() {
     return unknown;
   }
 

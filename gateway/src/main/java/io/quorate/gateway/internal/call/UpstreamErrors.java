@@ -11,11 +11,16 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.netty.handler.codec.http2.Http2Exception.HeaderListSizeException;
-import io.quorate.gateway.internal.status.FailureLog;
+import io.quorate.gateway.internal.http.LogThrottle;
+import io.quorate.gateway.internal.status.PercentText;
 import io.quorate.resilience.CallRefusedException;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the errors that arise between the gateway and a service. Their descriptions contain
@@ -66,11 +71,13 @@ public final class UpstreamErrors implements ClientInterceptor {
         }
       };
 
+  private static final Logger LOG = LoggerFactory.getLogger(UpstreamErrors.class);
+  private static final int REASON_CHARS_MAX = 500;
   private static final String NOT_GRPC = "HTTP status code ";
 
   private final String target;
   private final int trailerBytesMax;
-  private final FailureLog log = new FailureLog();
+  private final Map<Status.Code, LogThrottle> logged = new ConcurrentHashMap<>();
 
   /**
    * Creates the interceptor for one target.
@@ -119,7 +126,7 @@ public final class UpstreamErrors implements ClientInterceptor {
             close.accept(status, trailers);
             return;
           }
-          log.failed(method.getFullMethodName(), target, replaced.getCode(), describe(status));
+          log(method, replaced.getCode(), status);
           close.accept(replaced, new Metadata());
         });
   }
@@ -177,11 +184,19 @@ public final class UpstreamErrors implements ClientInterceptor {
         : null;
   }
 
-  private static String describe(Status status) {
-    Throwable cause = status.getCause();
-    return status.getCode()
-        + ": "
-        + status.getDescription()
-        + (cause == null ? "" : ": " + cause.getMessage());
+  /** Logs each kind of failure at most once in 10 s. */
+  private void log(MethodDescriptor<?, ?> method, Status.Code kind, Status status) {
+    long count = logged.computeIfAbsent(kind, none -> new LogThrottle()).count();
+    if (count > 0) {
+      Throwable cause = status.getCause();
+      String why =
+          status.getCode() + ": " + status.getDescription() + (cause == null ? "" : ": " + cause);
+      LOG.warn(
+          "gateway.upstream.failed route={} to={} count={} why={}",
+          method.getServiceName(),
+          target,
+          count,
+          PercentText.encode(why.substring(0, Math.min(why.length(), REASON_CHARS_MAX))));
+    }
   }
 }

@@ -128,13 +128,15 @@ final class EdgeFields {
   }
 
   private static HttpLimits limits(YamlValue value) {
-    Map<String, YamlValue> fields = value.fields("message", "headers", "streams", "idle", "memory");
+    Map<String, YamlValue> fields =
+        value.fields("message", "headers", "streams", "idle", "memory", "connections");
     HttpLimits limits = HttpLimits.defaults();
     YamlValue message = fields.get("message");
     YamlValue headers = fields.get("headers");
     YamlValue streams = fields.get("streams");
     YamlValue idle = fields.get("idle");
     YamlValue memory = fields.get("memory");
+    YamlValue connections = fields.get("connections");
     int messageBytes =
         message == null ? limits.messageBytes() : message.parse(text -> bytes(text, 1 << 30));
     long memoryBytes =
@@ -150,7 +152,8 @@ final class EdgeFields {
         limits.windowBytes(),
         idle == null ? limits.idle() : idle.parse(EdgeFields::time),
         messageBytes,
-        memoryBytes);
+        memoryBytes,
+        connections == null ? limits.connections() : connections.parse(EdgeFields::streams));
   }
 
   private static int bytes(String text, int most) {

@@ -4,6 +4,7 @@ import io.quorate.gateway.internal.builtin.BuiltinServices;
 import io.quorate.gateway.internal.edge.Edge;
 import io.quorate.gateway.internal.guard.Callers;
 import io.quorate.gateway.internal.json.JsonSettings;
+import io.quorate.gateway.internal.proxy.HttpRoute;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,8 @@ import java.util.stream.Stream;
  * @param edge the settings of the port for clients
  * @param etcd the registry, for {@code registry:///} targets
  * @param json applies the JSON options
+ * @param services the routes to gRPC services
+ * @param routes the routes to HTTP services
  * @param builtin the gateway's own gRPC services
  * @param warnings one line for each setting that is valid but probably a mistake
  */
@@ -27,11 +30,13 @@ public record GatewayFile(
     Optional<RegistryAccess> etcd,
     UnaryOperator<JsonSettings> json,
     List<ServiceRoute> services,
+    List<HttpRoute> routes,
     BuiltinServices.Config builtin,
     List<String> warnings) {
   private static final String[] FIELDS =
       Stream.concat(
-              Stream.of("callers", "etcd", "grpc", "json", "services"), EdgeFields.NAMES.stream())
+              Stream.of("callers", "etcd", "grpc", "json", "routes", "services"),
+              EdgeFields.NAMES.stream())
           .toArray(String[]::new);
 
   /** The prefix of targets that the registry resolves. */
@@ -50,8 +55,9 @@ public record GatewayFile(
     YamlValue root = YamlValue.read(file, environment);
     Map<String, YamlValue> fields = root.fields(FIELDS);
     YamlValue services = fields.get("services");
-    if (services == null) {
-      throw root.problem("no services", "services: a list");
+    YamlValue routes = fields.get("routes");
+    if (services == null && routes == null) {
+      throw root.problem("no services", "services or routes: a list");
     }
     Optional<RegistryAccess> etcd =
         Optional.ofNullable(fields.get("etcd")).map(RegistryAccess::read);
@@ -60,7 +66,10 @@ public record GatewayFile(
             .map(GuardFields::callers)
             .orElse(Callers.UNKNOWN);
     List<String> warnings = new ArrayList<>(root.placeholders());
-    List<ServiceRoute> grpc = ServiceFields.read(services, callers, etcd.isPresent(), warnings);
+    List<ServiceRoute> grpc =
+        services == null
+            ? List.of()
+            : ServiceFields.read(services, callers, etcd.isPresent(), warnings);
     return new GatewayFile(
         EdgeFields.read(fields),
         etcd,
@@ -68,6 +77,9 @@ public record GatewayFile(
             .map(JsonFields::read)
             .orElse(UnaryOperator.identity()),
         grpc,
+        routes == null
+            ? List.of()
+            : HttpRouteFields.read(routes, callers, etcd.isPresent(), warnings),
         FeatureFields.builtin(
             fields.get("grpc"),
             grpc.stream().map(ServiceRoute::name).collect(Collectors.toSet()),

@@ -1,7 +1,6 @@
 package io.quorate.gateway.internal.config;
 
 import io.quorate.gateway.GatewayConfigException;
-import io.quorate.gateway.internal.call.Canary;
 import io.quorate.gateway.internal.call.HeaderRules;
 import io.quorate.gateway.internal.guard.Callers;
 import io.quorate.gateway.internal.proxy.ClientTls;
@@ -9,7 +8,6 @@ import io.quorate.gateway.internal.proxy.HeaderEdits;
 import io.quorate.gateway.internal.proxy.HttpRoute;
 import io.quorate.gateway.internal.proxy.HttpTarget;
 import io.quorate.gateway.internal.proxy.RequestPath;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,14 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code routes}, the plain HTTP upstreams of a configuration file. */
 final class HttpRouteFields {
-  private static final Pattern TIMEOUT = Pattern.compile("([1-9]\\d{0,5})(ms|s|min|h)");
   private static final Pattern HOST =
       Pattern.compile("(\\*\\.)?[\\w-]+(\\.[\\w-]+)*|\\[[0-9a-f:.]+]");
 
@@ -36,13 +32,15 @@ final class HttpRouteFields {
    * Reads a list of routes.
    *
    * @param hasRegistry whether the file configures a registry
+   * @param warnings receives a line for each route without a timeout
    */
-  static List<HttpRoute> read(YamlValue routes, Callers callers, boolean hasRegistry) {
+  static List<HttpRoute> read(
+      YamlValue routes, Callers callers, boolean hasRegistry, List<String> warnings) {
     List<HttpRoute> all = new ArrayList<>();
     Set<String> names = new HashSet<>();
     Map<String, String> owners = new HashMap<>();
     for (YamlValue value : routes.items()) {
-      HttpRoute route = route(value, callers, hasRegistry);
+      HttpRoute route = route(value, callers, hasRegistry, warnings);
       if (!names.add(route.name())) {
         throw value.problem("the name " + route.name() + " twice", "each name once");
       }
@@ -73,27 +71,8 @@ final class HttpRouteFields {
     }
   }
 
-  /**
-   * Parses a timeout.
-   *
-   * @throws IllegalArgumentException if it is malformed or zero
-   */
-  static Duration timeout(String text) {
-    Matcher parts = TIMEOUT.matcher(text);
-    if (!parts.matches()) {
-      throw new IllegalArgumentException(
-          "\"%s\" (expected: a duration such as 250ms, 5s or 2min)".formatted(text));
-    }
-    long amount = Long.parseLong(parts.group(1));
-    return switch (parts.group(2)) {
-      case "ms" -> Duration.ofMillis(amount);
-      case "s" -> Duration.ofSeconds(amount);
-      case "min" -> Duration.ofMinutes(amount);
-      default -> Duration.ofHours(amount);
-    };
-  }
-
-  private static HttpRoute route(YamlValue value, Callers callers, boolean hasRegistry) {
+  private static HttpRoute route(
+      YamlValue value, Callers callers, boolean hasRegistry, List<String> warnings) {
     Map<String, YamlValue> fields =
         HttpRuleFields.fields(
             value, "name", "host", "to", "strip_prefix", "tls", "headers", "canary", "rules");
@@ -101,6 +80,7 @@ final class HttpRouteFields {
     if (!name.text().matches("\\w[\\w.-]*")) {
       throw name.wrong("letters, digits and . _ -");
     }
+    Timeouts.warnIfMissing(value, name.text(), fields, warnings);
     RequestPath path =
         Optional.ofNullable(fields.get("path"))
             .map(each -> each.parse(RequestPath::prefix))
@@ -176,16 +156,7 @@ final class HttpRouteFields {
 
   private static HttpRoute.Split split(YamlValue value, Function<YamlValue, HttpTarget> targets) {
     Map<String, YamlValue> fields = value.fields("to", "percent", "by", "header");
-    YamlValue percent = fields.get("percent");
-    YamlValue header = fields.get("header");
-    if (percent == null && header == null) {
-      throw value.problem("no requests for it", "percent, header or both");
-    }
     return new HttpRoute.Split(
-        targets.apply(value.required(fields, "to")),
-        new Canary(
-            percent == null ? 0 : percent.parse(Canary::millionths),
-            Optional.ofNullable(fields.get("by")).map(each -> each.parse(HeaderRules::key)),
-            Optional.ofNullable(header).map(each -> each.parse(Canary.Match::parse))));
+        targets.apply(value.required(fields, "to")), ServiceFields.selection(value, fields));
   }
 }

@@ -125,7 +125,7 @@ final class HttpRuleFields {
         method,
         GuardFields.within(outer.guard(), name, rule.fields),
         policy(rule.fields).or(outer::policy),
-        timeout(rule.fields).or(outer::timeout),
+        rule.fields.containsKey("timeout") ? timeout(rule.fields) : outer.timeout(),
         Optional.ofNullable(rule.fields.get("hidden"))
             .map(GuardFields::yesOrNo)
             .orElse(outer.isHidden()));
@@ -137,6 +137,6 @@ final class HttpRuleFields {
 
   private static Optional<Duration> timeout(Map<String, YamlValue> fields) {
     return Optional.ofNullable(fields.get("timeout"))
-        .map(each -> each.parse(HttpRouteFields::timeout));
+        .flatMap(each -> each.parse(Timeouts::optional));
   }
 }

@@ -21,6 +21,9 @@ import io.quorate.gateway.internal.edge.Edge;
 import io.quorate.gateway.internal.guard.AccessControl;
 import io.quorate.gateway.internal.guard.Guards;
 import io.quorate.gateway.internal.json.JsonSettings;
+import io.quorate.gateway.internal.proxy.HttpRoute;
+import io.quorate.gateway.internal.proxy.HttpRoutes;
+import io.quorate.gateway.internal.proxy.HttpUpstreams;
 import io.quorate.resilience.PolicyConfig;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +73,9 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   private final Upstreams upstreams;
   private final Guards guards = new Guards();
   private final Descriptors descriptors;
+  private final HttpUpstreams httpUpstreams;
   private Set<Way> used = Set.of();
+  private HttpRoutes httpRoutes = HttpRoutes.NONE;
 
   /** How many changes there were: an old one must not ask any more. */
   private int changes;
@@ -90,6 +95,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
 
   LiveRoutes(MeterRegistry meters, List<ClientInterceptor> filters, Duration askAgain) {
     this.upstreams = new Upstreams(timers, meters);
+    this.httpUpstreams = new HttpUpstreams(meters);
     this.descriptors = new Descriptors(upstreams);
     this.filters = filters;
     this.askAgain = askAgain;
@@ -123,17 +129,52 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
       build(file, 1, changes + 1);
     } catch (GatewayConfigException e) {
       upstreams.keep(used);
+      httpUpstreams.keep(httpRoutes);
       throw e;
     } finally {
       lock.unlock();
     }
   }
 
-  /** Nothing is changed before all of it is known to be right. */
+  /** Changes nothing until the whole configuration has been validated. */
   private void build(GatewayFile file, int attempt, int number) {
     Optional<RegistryAccess> etcd =
         checked("etcd.tls", () -> file.etcd().map(RegistryAccess::load));
     Set<Way> ways = new HashSet<>();
+    RouteTable.Builder routes = services(file, ways, number != changes);
+    HttpRoutes http =
+        httpUpstreams.table(file.routes(), guards, () -> upstreams.registry(etcd.orElseThrow()));
+    builtin.addTo(routes, file.builtin(), guards, this);
+    RouteTable table = routes.fallback(http::handle, http.lines()).build();
+    AccessControl docs = guards.of(file.edge().docsRules());
+
+    revision = new Revision(revision == null ? 1 : revision().number + 1, file.edge(), table, docs);
+    builtin.serve(file.services().stream().map(ServiceRoute::name).collect(Collectors.toSet()));
+    changes = number;
+    used = Set.copyOf(ways);
+    httpRoutes = http;
+    httpUpstreams.keep(http);
+    upstreams.keep(used);
+    upstreams.keepRegistry(etcd);
+    guards.keep(
+        Stream.concat(
+                file.services().stream().flatMap(ServiceRoute::guards),
+                file.routes().stream().flatMap(HttpRoute::guards))
+            .collect(Collectors.toSet()));
+    if (table.unknown().isEmpty()) {
+      askLater(file, askAgain, 1);
+    } else {
+      askLater(file, pause(attempt), attempt + 1);
+    }
+  }
+
+  /**
+   * Starts a table with the gRPC services.
+   *
+   * @param ways receives the channels that they use
+   * @param isNew whether the file has just been loaded, rather than its descriptors refreshed
+   */
+  private RouteTable.Builder services(GatewayFile file, Set<Way> ways, boolean isNew) {
     var backends = new IdentityHashMap<ServiceRoute, Backend>();
     Map<String, String> unknown = new HashMap<>();
     var known = new IdentityHashMap<ServiceRoute, ServiceDescriptor>();
@@ -151,7 +192,6 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
             .ifPresent(descriptor -> known.put(route, descriptor));
       }
     }
-    known.forEach((route, descriptor) -> checkMethods(route, descriptor, number != changes));
     RouteTable.Builder routes =
         new RouteTable.Builder(file.json().apply(JsonSettings.ofFiles(types)));
     for (ServiceRoute route : file.services()) {
@@ -162,26 +202,11 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
       } else if (descriptor == null) {
         routes.addUnknown(route.name(), backend, unknown.getOrDefault(route.name(), ""));
       } else {
+        checkMethods(route, descriptor, isNew);
         checked(route, () -> routes.add(descriptor, backend, route.rules()));
       }
     }
-    builtin.addTo(routes, file.builtin(), guards, this);
-    AccessControl docs = guards.of(file.edge().docsRules());
-    revision =
-        new Revision(
-            revision == null ? 1 : revision().number + 1, file.edge(), routes.build(), docs);
-    builtin.serve(file.services().stream().map(ServiceRoute::name).collect(Collectors.toSet()));
-    changes = number;
-    used = Set.copyOf(ways);
-    upstreams.keep(used);
-    upstreams.keepRegistry(etcd);
-    guards.keep(file.services().stream().flatMap(ServiceRoute::guards).collect(Collectors.toSet()));
-    if (file.services().stream()
-        .allMatch(each -> !each.isTranscoded() || known.containsKey(each))) {
-      askLater(file, askAgain, 1);
-    } else {
-      askLater(file, pause(attempt), attempt + 1);
-    }
+    return routes;
   }
 
   /** A misspelled rule would leave its method unprotected; a method may also have been removed. */
@@ -287,6 +312,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     try {
       isClosed = true;
       timers.close();
+      httpUpstreams.close();
       upstreams.close();
     } finally {
       lock.unlock();

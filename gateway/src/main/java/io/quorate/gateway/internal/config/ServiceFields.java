@@ -72,9 +72,7 @@ final class ServiceFields {
         }
       }
       routes.add(service(service, callers));
-      if (!fields.containsKey("timeout") && !fields.containsKey("policy")) {
-        warnings.add(Timeouts.missing(service.place(), name.text()));
-      }
+      Timeouts.warnIfMissing(service, name.text(), fields, warnings);
     }
     return List.copyOf(routes);
   }
@@ -169,17 +167,21 @@ final class ServiceFields {
 
   private static ServiceRoute.Next canary(YamlValue value) {
     Map<String, YamlValue> fields = value.fields(CANARY_FIELDS);
+    return new ServiceRoute.Next(
+        AddressList.target(value.required(fields, "to")), selection(value, fields));
+  }
+
+  /** Reads which requests a canary gets; HTTP routes have the same fields. */
+  static Canary selection(YamlValue value, Map<String, YamlValue> fields) {
     YamlValue percent = fields.get("percent");
     YamlValue header = fields.get("header");
     if (percent == null && header == null) {
       throw value.problem("no calls for it", "percent, header or both");
     }
-    return new ServiceRoute.Next(
-        AddressList.target(value.required(fields, "to")),
-        new Canary(
-            percent == null ? 0 : percent.parse(Canary::millionths),
-            Optional.ofNullable(fields.get("by")).map(each -> each.parse(HeaderRules::key)),
-            Optional.ofNullable(header).map(each -> each.parse(Canary.Match::parse))));
+    return new Canary(
+        percent == null ? 0 : percent.parse(Canary::millionths),
+        Optional.ofNullable(fields.get("by")).map(each -> each.parse(HeaderRules::key)),
+        Optional.ofNullable(header).map(each -> each.parse(Canary.Match::parse)));
   }
 
   private static HttpRule rule(YamlValue value) {

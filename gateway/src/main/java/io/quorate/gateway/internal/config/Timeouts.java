@@ -1,6 +1,8 @@
 package io.quorate.gateway.internal.config;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,12 +13,16 @@ final class Timeouts {
 
   private Timeouts() {}
 
-  /** Returns the warning for a route without a timeout. */
-  static String missing(String place, String route) {
-    return place
-        + route
-        + ": no timeout, so requests to a hanging upstream wait forever (expected: such as timeout:"
-        + " 10s, or timeout: none)";
+  /** Adds a warning if a route has neither a timeout nor a policy, which includes one. */
+  static void warnIfMissing(
+      YamlValue route, String name, Map<String, YamlValue> fields, List<String> warnings) {
+    if (!fields.containsKey("timeout") && !fields.containsKey("policy")) {
+      warnings.add(
+          route.place()
+              + name
+              + ": no timeout, so requests to a hanging upstream wait forever (expected: such as"
+              + " timeout: 10s, or timeout: none)");
+    }
   }
 
   /** Parses a duration, or {@code none}. */

@@ -89,6 +89,8 @@ public final class Proxies implements Exchange.Handler {
       return next.handle(exchange);
     }
     Http2Headers request = exchange.request();
+    // The proxy passes the other header on from its client, so upstreams must not get it.
+    request.remove(header.equals(FORWARDED) ? "x-forwarded-for" : FORWARDED);
     String chain = String.join(",", request.getAll(header));
     Proxied proxied = new Proxied(exchange);
     for (Hop hop : header.equals(FORWARDED) ? forwarded(chain) : xForwarded(chain, request)) {

@@ -47,23 +47,11 @@ public record HttpRoute(
       GuardRules guard,
       Optional<PolicyConfig> policy,
       Optional<Duration> timeout,
-      boolean isHidden) {
-    private String label() {
-      return (method + " " + (path.literal().isEmpty() ? "/" : path.literal())).strip();
-    }
-  }
+      boolean isHidden) {}
 
   /** Returns the access rules of the route and of all its rules. */
   public Stream<GuardRules> guards() {
     return rules.stream().map(Rule::guard);
-  }
-
-  /** Returns the paths, such as {@code POST /api/admin}, with neither a timeout nor a policy. */
-  public List<String> withoutTimeout() {
-    return rules.reversed().stream()
-        .filter(rule -> !rule.isHidden && rule.timeout.isEmpty() && rule.policy.isEmpty())
-        .map(Rule::label)
-        .toList();
   }
 
   /** Describes the route for people, with a line for each host. */

@@ -289,6 +289,16 @@ class ProxyRoutingTest {
   }
 
   @Test
+  void rule_requires_its_scopes() throws Exception {
+    site.configure(
+        Site.CALLERS.replace("name: press", "name: press, scopes: read")
+            + "routes: [{name: web, to: $A, scopes: read, timeout: 1h,"
+            + " rules: [{path: /admin, scopes: admin, timeout: none}]}]");
+    assertThat(site.call("GET /", Site.KEY).status()).isEqualTo(200);
+    assertThat(site.call("GET /admin/users", Site.KEY).status()).isEqualTo(403);
+  }
+
+  @Test
   void routes_are_listed() throws Exception {
     site.route("to: $A, host: shop.example, path: /api");
 
