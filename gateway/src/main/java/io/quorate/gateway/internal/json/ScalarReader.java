@@ -4,6 +4,8 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.quorate.gateway.internal.json.JsonInput.Token;
+import java.nio.ByteBuffer;
+import java.util.Base64;
 
 /** Converts the current JSON token to the wire value of a scalar or enum field. */
 final class ScalarReader {
@@ -117,34 +119,19 @@ final class ScalarReader {
   private static void base64(Field field, JsonInput in, WireOutput out) {
     String rule = "a base64 string";
     in.expect(Token.STRING, rule);
-    int end = in.end;
-    while (end > in.start && in.end - end < 2 && in.text[end - 1] == '=') {
-      end--;
+    boolean isUrlSafe = false;
+    for (int i = in.start; i < in.end; i++) {
+      isUrlSafe |= in.text[i] == '-' || in.text[i] == '_';
     }
-    if ((end - in.start) % 4 == 1 || (end < in.end && (in.end - in.start) % 4 != 0)) {
+    ByteBuffer data;
+    try {
+      data =
+          (isUrlSafe ? Base64.getUrlDecoder() : Base64.getDecoder())
+              .decode(ByteBuffer.wrap(in.text, in.start, in.end - in.start));
+    } catch (IllegalArgumentException e) {
       throw in.wrong(rule);
     }
-    out.delimited(field.number, (int) ((end - in.start) * 3L / 4));
-    int bits = 0;
-    for (int i = 0; i < end - in.start; i++) {
-      int sextet = sextet(in.text[in.start + i]);
-      if (sextet < 0) {
-        throw in.wrong(rule);
-      }
-      bits = bits << 6 | sextet;
-      if (i % 4 != 0) {
-        out.put(bits >> (6 - 2 * (i % 4)));
-      }
-    }
-  }
-
-  private static int sextet(byte c) {
-    if (c >= 'a') {
-      return c <= 'z' ? c - 'a' + 26 : -1;
-    }
-    if (c >= 'A') {
-      return c <= 'Z' ? c - 'A' : c == '_' ? 63 : -1;
-    }
-    return c >= '0' && c <= '9' ? c - '0' + 52 : c == '+' || c == '-' ? 62 : c == '/' ? 63 : -1;
+    out.delimited(field.number, data.limit());
+    out.put(data.array(), data.arrayOffset(), data.arrayOffset() + data.limit());
   }
 }

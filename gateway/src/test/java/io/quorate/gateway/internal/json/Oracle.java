@@ -14,11 +14,17 @@ import com.google.protobuf.util.JsonFormat;
 import io.quorate.gateway.types.Sample;
 import io.quorate.gateway.types.TypesProto;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Compares the transcoder with {@code JsonFormat}, for {@link Sample} and one choice of options.
@@ -31,8 +37,8 @@ final class Oracle {
   /** The rules that {@code JsonFormat} does not enforce; {@link StrictMappingTest} has examples. */
   private static final List<String> STRICTER =
       List.of(
-          "no JSON at byte",
-          "text follows",
+          "(expected: UTF-8",
+          "(expected: a complete surrogate pair)",
           "is there twice",
           "an array (expected: ",
           "(expected: a string",
@@ -54,6 +60,15 @@ final class Oracle {
 
   static final Parser<DynamicMessage> DYNAMIC =
       DynamicMessage.getDefaultInstance(Sample.getDescriptor()).getParserForType();
+
+  /** Valid in a number that is or rounds to zero, but beyond {@code BigDecimal}. */
+  private static final Pattern HUGE_EXPONENT = Pattern.compile("\\d[eE][-+]?\\d{10}");
+
+  private static final JsonMapper STRICT_JSON =
+      JsonMapper.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
 
   final JsonFormat.Printer printer;
   private final JsonFormat.Parser parser;
@@ -108,16 +123,29 @@ final class Oracle {
       // With unknown fields ignored, JsonFormat also drops any invalid value of an enum.
       boolean isInvalidEnum =
           ignoresUnknown && (why.contains("expected: a value of") || why.contains("Not an int32"));
-      if (expected != null && !isInvalidEnum && STRICTER.stream().noneMatch(why::contains)) {
+      if (expected != null
+          && !isInvalidEnum
+          && STRICTER.stream().noneMatch(why::contains)
+          && isJson(json)) {
         throw new AssertionError("rejected with " + why + ": " + json.toStringUtf8(), e);
       }
       return false;
     }
-    if (expected == null) {
+    if (expected != null) {
+      assertSame(Sample.parseFrom(wire), expected, true);
+    } else if (!json.isEmpty() && !HUGE_EXPONENT.matcher(json.toStringUtf8()).find()) {
       throw new AssertionError("only JsonFormat rejects " + json.toStringUtf8());
     }
-    assertSame(Sample.parseFrom(wire), expected, true);
     return true;
+  }
+
+  /** Whether Jackson reads the text as one JSON value without duplicate names. */
+  private static boolean isJson(ByteString json) {
+    try {
+      return !STRICT_JSON.readTree(json.toByteArray()).isMissingNode();
+    } catch (JacksonException e) {
+      return false;
+    }
   }
 
   static void assertSame(Message actual, Message expected, boolean dropsZeroSign)
@@ -129,7 +157,7 @@ final class Oracle {
 
   /** Checks any bytes, and returns whether they are a message that {@code JsonFormat} prints. */
   boolean checkWire(ByteString wire) {
-    String expected = printed(DYNAMIC, wire);
+    String expected = printed(wire);
     String json;
     try {
       json = write(wire);
@@ -143,20 +171,35 @@ final class Oracle {
     if (expected == null || isSameJson(json, expected)) {
       return expected != null;
     }
-    // DynamicMessage keeps a map entry with an undeclared value of a closed enum; generated classes
-    // drop it, as specified. A mask path with capitals has no JSON form: JsonFormat lowers them.
-    String generated = printed(Sample.parser(), wire);
+    // A mask path with capitals has no JSON form, and JsonFormat lowers them.
     boolean hasMask = json.contains("Mask") || json.contains("_mask");
-    if ((generated == null || !isSameJson(json, generated))
-        && !(hasMask && json.equalsIgnoreCase(expected))) {
+    if (!comparable(json, hasMask).equals(comparable(expected, hasMask))) {
       assertThat(json).isEqualTo(expected);
     }
     return true;
   }
 
-  private @Nullable String printed(Parser<? extends Message> wireParser, ByteString wire) {
+  /**
+   * Leaves out the map with closed enum values: {@code DynamicMessage} keeps an entry with an
+   * undeclared value, which the specification and generated classes treat as an unknown field.
+   */
+  private static JsonNode comparable(String json, boolean ignoresCase) {
+    JsonNode tree =
+        JsonMapper.shared().readTree(ignoresCase ? json.toLowerCase(Locale.ROOT) : json);
+    removeClosedEnumMaps(tree);
+    return tree;
+  }
+
+  private static void removeClosedEnumMaps(JsonNode node) {
+    if (node instanceof ObjectNode object) {
+      object.remove(List.of("sizesByName", "sizesbyname", "sizes_by_name"));
+    }
+    node.forEach(Oracle::removeClosedEnumMaps);
+  }
+
+  private @Nullable String printed(ByteString wire) {
     try {
-      return printer.print(wireParser.parseFrom(wire));
+      return printer.print(DYNAMIC.parseFrom(wire));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       return null;
     }

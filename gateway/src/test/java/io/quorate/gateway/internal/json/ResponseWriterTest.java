@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.FieldMask;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
@@ -52,6 +53,12 @@ class ResponseWriterTest {
     ByteString second = Sample.newBuilder().putByInt32(1, 3).build().toByteString();
     ByteString wire = ByteString.copyFrom(Collections.nCopies(50_000, first)).concat(second);
     assertThat(oracle.write(wire)).isEqualTo("{\"byInt32\":{\"2\":2,\"1\":3}}");
+  }
+
+  @Test
+  void field_mask_path_keeps_its_capitals() throws Exception {
+    FieldMask mask = FieldMask.newBuilder().addPaths("firstName").addPaths("line_1.a_b").build();
+    assertThat(write(mask, "")).isEqualTo("'firstName,line1.aB'");
   }
 
   @Test

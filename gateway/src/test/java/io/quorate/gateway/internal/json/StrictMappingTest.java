@@ -90,6 +90,7 @@ class StrictMappingTest {
           {'oneInt32': ''}                          | oneInt32: Not an int32
           {'oneInt32': 0.5}                         | oneInt32: Not an int32
           {'oneBytes': 'a'}                         | oneBytes: "a" (expected: a base64 string)
+          {'oneBytes': '+_8='}                      | oneBytes: "+_8=" (expected: a base64 string)
           {'oneColor': 'PINK'}                      | oneColor: "PINK" (expected: a value of types.Color)
           {'legacy': {'id': 1, 'size': 3}}          | legacy.size: 3 (expected: a value of
           {'legacy': {}}                            | legacy.id: is missing
