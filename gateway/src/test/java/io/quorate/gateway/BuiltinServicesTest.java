@@ -177,8 +177,10 @@ class BuiltinServicesTest {
   void reflection_needs_a_caller_and_health_does_not() throws Exception {
     byte[] hash =
         MessageDigest.getInstance("SHA-256").digest("open".getBytes(StandardCharsets.UTF_8));
-    String callers = "\ncallers: {keys: [{name: ops, sha256: \"%s\"}]}";
-    reload(BOTH + callers.formatted(HexFormat.of().formatHex(hash)), "shop.Shop");
+    String callers =
+        "\ncallers: {keys: [{name: ops, sha256: \"%s\"}]}"
+            .formatted(HexFormat.of().formatHex(hash));
+    reload(BOTH + callers, "shop.Shop");
     assertThat(HealthGrpc.newBlockingStub(channel).check(of("")).getStatus())
         .isEqualTo(ServingStatus.SERVING);
     assertThatThrownBy(() -> list(channel, "v1")).hasMessageStartingWith("UNAUTHENTICATED");

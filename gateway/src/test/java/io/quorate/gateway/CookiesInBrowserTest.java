@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("integration")
 class CookiesInBrowserTest {
   /** Chromium resolves the subdomains of {@code localhost} to loopback by itself. */
+  @SuppressWarnings("InlineFormatString") // Too long to stand in the test.
   private static final String FILE =
       """
       listen: 127.0.0.1:0
@@ -33,6 +34,7 @@ class CookiesInBrowserTest {
       """;
 
   /** The first call gets the cookie; the second, which needs a preflight, sends it. */
+  @SuppressWarnings("InlineFormatString") // Too long to stand in the test.
   private static final String PAGE =
       """
       <!doctype html><script type=module>

@@ -61,6 +61,7 @@ class OpenApiTest {
       }
       """;
 
+  @SuppressWarnings("InlineFormatString") // Too long to stand in the test.
   private static final String FILE =
       """
       listen: 127.0.0.1:0

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("integration")
 class StreamsInBrowserTest {
+  @SuppressWarnings("InlineFormatString") // Too long to stand in the test.
   private static final String ROUTES =
       """
       routes:
@@ -46,6 +47,7 @@ class StreamsInBrowserTest {
         - {name: chat, path: /chat, to: 'http://127.0.0.1:%d'}\
       """;
 
+  @SuppressWarnings("InlineFormatString") // Too long to stand in the test.
   private static final String NGINX =
       """
       daemon off;

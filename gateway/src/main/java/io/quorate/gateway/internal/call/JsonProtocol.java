@@ -70,8 +70,11 @@ final class JsonProtocol implements ClientProtocol {
     String status = headers.get(STATUS);
     if (status != null) {
       if (!status.matches("[2-5]\\d\\d") || (stream != null && WITHOUT_BODY.contains(status))) {
-        String why = "the service has set %s: %s (expected: 200 to 599; for a stream, with a body)";
-        throw HttpRefusal.of(502, Status.INTERNAL, why.formatted(STATUS.name(), status));
+        throw HttpRefusal.of(
+            502,
+            Status.INTERNAL,
+            "%s: \"%s\" from the service (expected: 200 to 599; for a stream, with a body)"
+                .formatted(STATUS.name(), status));
       }
       head.status(status);
     }

@@ -18,8 +18,6 @@ import org.slf4j.Logger;
  * the log if that is enabled.
  */
 final class AccessLog implements Exchange.Handler {
-  private static final int LINE_CHARS = 256;
-
   private final Logger log;
   private final Ticker ticker;
   private final RequestMeters meters;
@@ -186,34 +184,32 @@ final class AccessLog implements Exchange.Handler {
       String target = String.valueOf(path);
       int question = target.indexOf('?');
       String name = caller;
-      return new StringBuilder(LINE_CHARS)
-          .append("gateway.access client=")
-          .append(NetUtil.toAddressString(client().getAddress()))
-          .append(" method=")
-          .append(PercentText.ofBytes(String.valueOf(request().method())))
-          .append(" path=")
-          .append(PercentText.ofBytes(question < 0 ? target : target.substring(0, question)))
-          .append(" call=")
-          .append(call)
-          .append(" status=")
-          .append(status)
-          .append(" grpc=")
-          .append(grpcStatus)
-          .append(" bytes=")
-          .append(bytes)
-          .append(" micros=")
-          .append(nanos / 1_000)
-          .append(" end=")
-          .append(why)
-          .append(" route=")
-          .append(escaped(route))
-          .append(" version=")
-          .append(version)
-          .append(" caller=")
-          .append(name == null ? "" : escaped(name))
-          .append(" request_id=")
-          .append(id)
-          .toString();
+      return "gateway.access client="
+          + NetUtil.toAddressString(client().getAddress())
+          + " method="
+          + PercentText.ofBytes(String.valueOf(request().method()))
+          + " path="
+          + PercentText.ofBytes(question < 0 ? target : target.substring(0, question))
+          + " call="
+          + call
+          + " status="
+          + status
+          + " grpc="
+          + grpcStatus
+          + " bytes="
+          + bytes
+          + " micros="
+          + (nanos / 1_000)
+          + " end="
+          + why
+          + " route="
+          + escaped(route)
+          + " version="
+          + version
+          + " caller="
+          + (name == null ? "" : escaped(name))
+          + " request_id="
+          + id;
     }
   }
 

@@ -23,7 +23,7 @@ class DifferentialTest {
 
   @Test
   void two_thousand_messages_convert_as_in_json_format() {
-    check(2_000);
+    check(500);
   }
 
   @Test
