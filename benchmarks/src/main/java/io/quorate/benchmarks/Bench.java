@@ -31,7 +31,6 @@ import io.quorate.benchmarks.safety.SafetyReport;
 import io.quorate.benchmarks.safety.SafetyRun;
 import io.quorate.benchmarks.safety.Trap;
 import io.quorate.benchmarks.subjects.GatewayNeeds;
-import io.quorate.benchmarks.subjects.GatewayProcess;
 import io.quorate.core.time.Ticker;
 import io.quorate.harness.ProcessGroup;
 import java.io.IOException;
@@ -138,7 +137,17 @@ public final class Bench {
         yield JmhRuns.run(pattern, quick, work, Machine.here(work), now());
       }
       case CommandLine.Compare(Benchmark benchmark, boolean quick, Duration budget) ->
-          compare(benchmark, quick, budget);
+          withForks(
+              benchmark,
+              (forks, work, server, machine) -> {
+                SideBySide run = new SideBySide(forks, Ticker.system(), work, progress);
+                SideBySide.Measured measured =
+                    run.run(benchmark, benchmark.schedule(quick).within(budget), server);
+                Report report = Report.of(benchmark, quick, machine, now(), measured);
+                return benchmark.equals(Gateways.BENCHMARK)
+                    ? GatewayNeeds.added(report, benchmark, quick ? 1 : ROUNDS, work, progress)
+                    : report;
+              });
       case CommandLine.Against(Benchmark benchmark, boolean quick, List<Path> jars) ->
           against(TwoVersions.of(benchmark, jars), quick);
       case CommandLine.CountForces(Benchmark benchmark) ->
@@ -148,22 +157,6 @@ public final class Bench {
                   new ForceCount(forks, COUNT_FEW, COUNT_MANY, work, progress)
                       .run(benchmark, machine, now(), server));
     };
-  }
-
-  private Report compare(Benchmark asked, boolean quick, Duration budget) throws Exception {
-    boolean isGateway = asked.equals(Gateways.BENCHMARK);
-    Benchmark benchmark = isGateway ? Gateways.runnable(GatewayProcess::missingProgram) : asked;
-    return withForks(
-        benchmark,
-        (forks, work, server, machine) -> {
-          SideBySide run = new SideBySide(forks, Ticker.system(), work, progress);
-          SideBySide.Measured measured =
-              run.run(benchmark, benchmark.schedule(quick).within(budget), server);
-          Report report = Report.of(benchmark, quick, machine, now(), measured);
-          return isGateway
-              ? GatewayNeeds.added(report, benchmark, measured.rounds(), work, progress)
-              : report;
-        });
   }
 
   private Report against(Benchmark pairs, boolean quick) throws Exception {

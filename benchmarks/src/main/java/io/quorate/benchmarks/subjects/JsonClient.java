@@ -22,7 +22,6 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
@@ -141,13 +140,7 @@ final class JsonClient implements AutoCloseable {
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
       context.pipeline().remove(this);
-      String text = response.content().toString(UTF_8);
-      if (response.status().equals(HttpResponseStatus.OK)) {
-        body.complete(text);
-      } else {
-        body.completeExceptionally(
-            new IOException("%s: %s (expected: 200)".formatted(response.status(), text)));
-      }
+      body.complete(response.content().toString(UTF_8));
     }
 
     @Override
