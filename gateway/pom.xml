@@ -276,6 +276,19 @@
               </sourceDirectories>
             </configuration>
           </execution>
+          <execution>
+            <!-- Without the gRPC plugin, which cannot read editions. -->
+            <id>types</id>
+            <goals>
+              <goal>generate-test</goal>
+            </goals>
+            <configuration>
+              <plugins combine.self="override"/>
+              <sourceDirectories combine.self="override">
+                <sourceDirectory>${project.basedir}/src/test/proto-types</sourceDirectory>
+              </sourceDirectories>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
