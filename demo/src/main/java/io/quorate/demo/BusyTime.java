@@ -17,6 +17,9 @@ final class BusyTime {
   private static final Duration DELAY = Duration.ofMillis(100);
   private static final Duration LASTS = Duration.ofSeconds(5);
 
+  /** On a busy machine, the visitors may not even have connected after {@link #LASTS}. */
+  private static final Duration LASTS_MAX = Duration.ofSeconds(30);
+
   private final Load load;
   private final Shop shop;
   private final Screen screen;
@@ -41,8 +44,12 @@ final class BusyTime {
     long began = ticker.nanos();
     load.admit(orders / 4);
     try (Visitors visitors = new Visitors(channel, VISITORS)) {
-      while (ticker.nanos() - began < LASTS.toNanos()) {
+      boolean hadOrders = orders / 4 > before;
+      boolean isShown = false;
+      while (ticker.nanos() - began
+          < (isShown || shop.hasVisitor() ? LASTS : LASTS_MAX).toNanos()) {
         load.watch(orders, "answered, stock is slow");
+        isShown = visitors.refused() > 0 && (load.answered() > before || !hadOrders);
       }
       int answered = load.answered() - before;
       long looks = visitors.answered() + visitors.refused();
@@ -50,12 +57,7 @@ final class BusyTime {
           "%,d orders answered in %.1f s, %,d of %,d looks refused"
               .formatted(answered, (ticker.nanos() - began) / 1e9, visitors.refused(), looks);
       screen.tell("slow", "stock takes 100 ms longer: " + figures);
-      boolean hadOrders = orders / 4 > before;
-      return new Finding(
-              "orders went on while stock was slow",
-              figures,
-              visitors.refused() > 0 && (answered > 0 || !hadOrders))
-          .ofCoverage();
+      return new Finding("orders went on while stock was slow", figures, isShown).ofCoverage();
     } finally {
       channel.shutdownNow();
       if (shop.stockDelay().equals(DELAY) || !shop.hasVisitor()) {
