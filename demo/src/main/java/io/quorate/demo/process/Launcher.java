@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Starts the demo's JVMs, each with a log of its own. Closing it leaves none behind; if this JVM is
@@ -20,11 +21,24 @@ public final class Launcher implements AutoCloseable {
   /** About ten JVMs share the machine. */
   private static final List<String> OPTIONS =
       List.of(
+          "-Xms128m",
           "-Xmx128m",
+          "-XX:+IgnoreUnrecognizedVMOptions", // Only Linux has the next option.
+          "-XX:+UseTransparentHugePages",
+          "-XX:CompileThresholdScaling=0.3", // Much of a run is warm-up.
           "-XX:MetaspaceSize=128m", // Loading the classes would trigger several full collections.
           "-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider",
           "-Dorg.slf4j.simpleLogger.showDateTime=true",
           "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS");
+
+  /** For the gateway's Netty and gRPC's copy: one event loop batches the I/O of all connections. */
+  private static final List<String> NETTY =
+      Stream.of("eventLoopThreads=1", "leakDetection.level=disabled", "jfr.enabled=false")
+          .flatMap(o -> Stream.of("-Dio.netty." + o, "-Dio.grpc.netty.shaded.io.netty." + o))
+          .toList();
+
+  /** Since Java 24, Netty otherwise generates classes for its memory access at each start. */
+  private static final String UNSAFE = "-Dsun.misc.unsafe.memory.access=allow";
 
   private final ProcessGroup processes = ProcessGroup.withGrace(GRACE);
   private final Path logs;
@@ -47,7 +61,7 @@ public final class Launcher implements AutoCloseable {
       String name, Class<?> main, List<String> arguments, Map<String, String> environment)
       throws IOException {
     return processes.start(
-        Command.java(main, Command.SHORT_LIVED, OPTIONS)
+        Command.java(main, Command.SHORT_LIVED, OPTIONS, NETTY, UNSAFE)
             .with(arguments)
             .named(name)
             .withoutVariables("SHOP_")
