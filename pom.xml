@@ -61,10 +61,9 @@
     <maven.compiler.release>21</maven.compiler.release>
     <!-- The JDK the build looks for by itself, whichever `java` runs Maven. -->
     <jdk.toolchain.version>[21,)</jdk.toolchain.version>
-    <!-- Never the JDK that happens to run Maven: exec would then take `java` from PATH. -->
-    <jdk.toolchain.mode>Never</jdk.toolchain.mode>
-    <!-- Forked, so that javac is the toolchain's and takes -J flags. .ci/lint overrides both properties. -->
-    <javac.fork>true</javac.fork>
+    <!-- If Maven's own JDK fits, one warm javac compiles all modules. Another JDK's javac is always forked. -->
+    <jdk.toolchain.mode>IfMatch</jdk.toolchain.mode>
+    <javac.fork>false</javac.fork>
     <house.root>${maven.multiModuleProjectDirectory}</house.root>
     <!-- check: -Plint fails when a Java file is not formatted; apply: it is rewritten, at once. -->
     <format.mode>check</format.mode>
@@ -891,6 +890,8 @@
       </activation>
       <properties>
         <format.apply>validate</format.apply>
+        <!-- Without a toolchain, exec would take `java` from PATH. -->
+        <jdk.toolchain.mode>Never</jdk.toolchain.mode>
       </properties>
     </profile>
     <profile>
@@ -998,6 +999,11 @@
     <profile>
       <!-- ./mvnw -Plint test-compile: the format, Error Prone, NullAway, and the rules for dependencies. -->
       <id>lint</id>
+      <properties>
+        <!-- The formatter needs a toolchain, and Error Prone its -J flags. .ci/lint provides both in other ways. -->
+        <jdk.toolchain.mode>Never</jdk.toolchain.mode>
+        <javac.fork>true</javac.fork>
+      </properties>
       <modules>
         <module>tools/format</module>
         <module>tools/lint-examples</module>
