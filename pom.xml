@@ -86,7 +86,8 @@
       Test JVMs live for seconds to a minute. The second compiler tier takes half of a test's processor time and is
       ready when the test ends; G1's own threads cost more than they save.
     -->
-    <test.jvm.args>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED</test.jvm.args>
+    <test.jvm.args>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED</test.jvm.args>
+    <test.jvm.pages/>
     <!-- How many JVMs share the test classes of a module: 2 where tests wait more than they compute. -->
     <test.jvms>1</test.jvms>
 
@@ -619,7 +620,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{argLine} ${test.jvm.args} -XX:+EnableDynamicAgentLoading -Djava.util.logging.manager=java.util.logging.LogManager</argLine>
+            <argLine>@{argLine} ${test.jvm.args} ${test.jvm.pages} -XX:+EnableDynamicAgentLoading -Djava.util.logging.manager=java.util.logging.LogManager</argLine>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*Properties.java</include>
@@ -841,6 +842,18 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Huge pages save page faults, which are expensive in virtual machines. No warning if the kernel has none. -->
+      <id>linux</id>
+      <activation>
+        <os>
+          <name>Linux</name>
+        </os>
+      </activation>
+      <properties>
+        <test.jvm.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.pages>
+      </properties>
+    </profile>
     <profile>
       <!-- What ./quorate runs a module with: its jar and target/classpath.txt. -->
       <id>launcher</id>

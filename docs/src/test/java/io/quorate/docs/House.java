@@ -144,13 +144,24 @@ final class House {
    * no modules: they use what is published.
    */
   static List<String> modules() {
-    try (Stream<Path> found = Files.find(ROOT, 4, (path, attributes) -> path.endsWith("pom.xml"))) {
-      return found
-          .map(Path::getParent)
-          .filter(dir -> Files.isDirectory(dir.resolve("src")))
-          .map(dir -> Source.relative(ROOT, dir))
-          .filter(module -> !module.startsWith("examples/"))
-          .sorted()
+    return folders(ROOT, 3).stream()
+        .filter(dir -> Files.exists(dir.resolve("pom.xml")))
+        .filter(dir -> Files.isDirectory(dir.resolve("src")))
+        .map(dir -> Source.relative(ROOT, dir))
+        .filter(module -> !module.startsWith("examples/"))
+        .sorted()
+        .toList();
+  }
+
+  /** Lists folders down to a depth, except build output, which another build may be changing. */
+  private static List<Path> folders(Path parent, int depth) {
+    if (depth == 0) {
+      return List.of();
+    }
+    try (Stream<Path> children = Files.list(parent)) {
+      return children
+          .filter(dir -> Files.isDirectory(dir) && !dir.endsWith("target"))
+          .flatMap(dir -> Stream.concat(Stream.of(dir), folders(dir, depth - 1).stream()))
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
