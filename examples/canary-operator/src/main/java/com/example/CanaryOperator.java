@@ -70,9 +70,9 @@ public final class CanaryOperator implements Reconciler<Canary>, Cleaner<Canary>
       spec.validate();
       apply(canary, status);
     } catch (GatewayConfig.RouteTakenException e) {
-      return Status.NEW.withMessage(e.getMessage());
+      return Status.NEW.withMessage(String.valueOf(e.getMessage()));
     } catch (IllegalArgumentException | KubernetesClientException e) {
-      return status.withMessage(e.getMessage());
+      return status.withMessage(String.valueOf(e.getMessage()));
     }
     Sample sample = Metrics.scrape(spec.gateways(), spec.route());
     return Decision.next(spec, status, sample, Instant.now());

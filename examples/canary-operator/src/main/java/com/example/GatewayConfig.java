@@ -4,6 +4,7 @@ import com.example.Status.Phase;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the gateway's ConfigMap for a status. An annotation with the resource's UID marks the
@@ -20,12 +21,13 @@ final class GatewayConfig {
   }
 
   /** Is idempotent. A ConfigMap that does not exist is null, as argument and as result. */
-  static ConfigMap desired(ConfigMap map, String uid, Spec spec, Status status) {
+  static @Nullable ConfigMap desired(
+      @Nullable ConfigMap map, String uid, Spec spec, Status status) {
     String marker = "canary.example.com/" + uid;
     boolean owns = map != null && map.getMetadata().getAnnotations().containsKey(marker);
     String file = map == null ? null : map.getData().get(spec.key());
     if (status.phase() == Phase.RollingBack) {
-      if (!owns) {
+      if (map == null || !owns) {
         return map;
       }
       var route = Optional.ofNullable(file).flatMap(text -> Route.find(text, spec.route()));
@@ -55,7 +57,7 @@ final class GatewayConfig {
     };
   }
 
-  private static ConfigMap mark(ConfigMap map, String marker, String route) {
+  private static ConfigMap mark(ConfigMap map, String marker, @Nullable String route) {
     var metadata = new ConfigMapBuilder(map).editMetadata().removeFromAnnotations(marker);
     return (route == null ? metadata : metadata.addToAnnotations(marker, route)).and().build();
   }

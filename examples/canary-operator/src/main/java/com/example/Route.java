@@ -27,7 +27,8 @@ record Route(String file, String name, MappingNode node) {
     try {
       root = new Compose(LoadSettings.builder().build()).composeString(file);
     } catch (YamlEngineException e) {
-      throw Spec.invalid("key", e.getMessage().replaceAll("\\s+", " "), "a file in YAML");
+      String problem = String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
+      throw Spec.invalid("key", problem, "a file in YAML");
     }
     return root.stream()
         .flatMap(top -> Stream.of("routes", "services").flatMap(key -> field(top, key).stream()))

@@ -15,9 +15,8 @@ record Sample(Map<String, Traffic> counters, List<String> failures) {
 
   /** Sums the increases. A new replica adds nothing, because its requests may be of any age. */
   Traffic since(Map<String, Traffic> before) {
-    return counters.keySet().stream()
-        .filter(before::containsKey)
-        .map(replica -> counters.get(replica).since(before.get(replica)))
+    return counters.entrySet().stream()
+        .map(now -> now.getValue().since(before.getOrDefault(now.getKey(), now.getValue())))
         .reduce(Traffic.NONE, Traffic::plus);
   }
 

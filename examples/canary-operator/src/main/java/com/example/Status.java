@@ -2,6 +2,7 @@ package com.example;
 
 import java.time.Instant;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The whole progress of a rollout; the operator keeps nothing in memory.
@@ -13,7 +14,7 @@ import java.util.Map;
 public record Status(
     Phase phase,
     int percent,
-    Instant since,
+    @Nullable Instant since,
     Traffic window,
     Map<String, Traffic> counters,
     String message) {

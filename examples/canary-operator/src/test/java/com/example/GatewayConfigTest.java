@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("NullAway") // A missing ConfigMap is passed as null on purpose.
 final class GatewayConfigTest {
   private static final ConfigMap MAP = map("gateway.yaml", "services: [{name: web, to: v1:80}]");
 

@@ -22,32 +22,31 @@ import org.apache.kafka.common.utils.Utils;
 record Broker(String address, String configFile) {
   static final int PARTITIONS = 3;
 
-  private static final String CONFIG =
-      """
-      process.roles=broker,controller
-      node.id=1
-      listeners=PLAINTEXT://%1$s,CONTROLLER://%2$s
-      controller.listener.names=CONTROLLER
-      controller.quorum.voters=1@%2$s
-      log.dirs=%3$s
-      log.cleaner.dedupe.buffer.size=2097152
-      auto.create.topics.enable=false
-      offsets.topic.replication.factor=1
-      offsets.topic.num.partitions=1
-      group.initial.rebalance.delay.ms=0
-      """;
-
   /** Chooses free ports and formats a new data directory. */
   static Broker format() throws IOException {
     Path directory = Files.createTempDirectory("kafka");
     Path file = directory.resolve("server.properties");
-    var loopback = InetAddress.getByName("127.0.0.1");
+    var loopback = InetAddress.getLoopbackAddress();
     try (var clients = new ServerSocket(0, 1, loopback);
         var controller = new ServerSocket(0, 1, loopback)) {
       String address = "127.0.0.1:" + clients.getLocalPort();
       String data = directory.resolve("data").toString().replace('\\', '/');
-      Files.writeString(
-          file, CONFIG.formatted(address, "127.0.0.1:" + controller.getLocalPort(), data));
+      String config =
+          """
+          process.roles=broker,controller
+          node.id=1
+          listeners=PLAINTEXT://%1$s,CONTROLLER://%2$s
+          controller.listener.names=CONTROLLER
+          controller.quorum.voters=1@%2$s
+          log.dirs=%3$s
+          log.cleaner.dedupe.buffer.size=2097152
+          auto.create.topics.enable=false
+          offsets.topic.replication.factor=1
+          offsets.topic.num.partitions=1
+          group.initial.rebalance.delay.ms=0
+          """
+              .formatted(address, "127.0.0.1:" + controller.getLocalPort(), data);
+      Files.writeString(file, config);
       String[] format = {"format", "--config=" + file, "--cluster-id=" + Uuid.randomUuid()};
       StorageTool.execute(format, new PrintStream(OutputStream.nullOutputStream()));
       return new Broker(address, file.toString());
