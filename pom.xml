@@ -1018,6 +1018,7 @@
         <javac.fork>true</javac.fork>
       </properties>
       <modules>
+        <module>tools/error-prone</module>
         <module>tools/format</module>
         <module>tools/lint-examples</module>
       </modules>
