@@ -64,6 +64,7 @@
     <!-- If Maven's own JDK fits, one warm javac compiles all modules. Another JDK's javac is always forked. -->
     <jdk.toolchain.mode>IfMatch</jdk.toolchain.mode>
     <javac.fork>false</javac.fork>
+    <javac.lint>-Xlint:all,-processing,-serial,-classfile,-options,-this-escape</javac.lint>
     <house.root>${maven.multiModuleProjectDirectory}</house.root>
     <!-- check: -Plint fails when a Java file is not formatted; apply: it is rewritten, at once. -->
     <format.mode>check</format.mode>
@@ -810,7 +811,7 @@
             <id>default-compile</id>
             <configuration>
               <compilerArgs combine.children="append">
-                <arg>-Xlint:all,-processing,-serial,-classfile,-options,-this-escape</arg>
+                <arg>${javac.lint}</arg>
                 <arg>-Werror</arg>
               </compilerArgs>
             </configuration>

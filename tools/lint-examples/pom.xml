@@ -115,7 +115,10 @@
               <goal>compile</goal>
             </goals>
             <configuration>
-              <failOnWarning>true</failOnWarning>
+              <compilerArgs combine.children="append">
+                <arg>${javac.lint}</arg>
+                <arg>-Werror</arg>
+              </compilerArgs>
               <outputDirectory>${project.build.directory}/polyglot</outputDirectory>
               <compileSourceRoots>
                 <root>${examples}/polyglot/java</root>
@@ -129,7 +132,11 @@
               <goal>compile</goal>
             </goals>
             <configuration>
-              <failOnWarning>true</failOnWarning>
+              <compilerArgs combine.children="append">
+                <!-- Its try blocks only keep services running, and closing one waits for its threads. -->
+                <arg>${javac.lint},-try</arg>
+                <arg>-Werror</arg>
+              </compilerArgs>
               <outputDirectory>${project.build.directory}/saga-kafka</outputDirectory>
               <compileSourceRoots>
                 <root>${examples}/saga-kafka/src/main/java</root>
