@@ -378,13 +378,13 @@ public final class TccCoordinator implements AutoCloseable {
     }
   }
 
-  /** The calls in flight, from memory. The direction is left open: it may not be durable yet. */
+  /** Returns the standing from memory. A rollback is not reported, as it may not be durable yet. */
   private Outcome<byte[]> waiting(TxId id) {
-    List<String> calls =
-        runtime.pending(id) instanceof Outcome.Pending<byte[]> pending
-            ? pending.waitingFor()
-            : List.of();
-    return new Outcome.Pending<>(id, Outcome.Direction.UNDECIDED, calls);
+    Outcome<byte[]> known = runtime.pending(id);
+    return known instanceof Outcome.Pending<byte[]> pending
+            && pending.direction() == Outcome.Direction.BACKWARD
+        ? new Outcome.Pending<>(id, Outcome.Direction.UNDECIDED, pending.waitingFor())
+        : known;
   }
 
   /**

@@ -42,7 +42,7 @@ public final class FaultyDataSource implements DataSource {
     void run() throws SQLException;
   }
 
-  /** Called with each statement before it is prepared. */
+  /** Called with each statement before it is prepared, or passed to {@code execute}. */
   @FunctionalInterface
   public interface StatementFault {
     void before(Connection real, String sql) throws SQLException;
@@ -137,7 +137,7 @@ public final class FaultyDataSource implements DataSource {
       }
       case "createStatement" -> {
         Statement statement = requireNonNull((Statement) invoke(connection, method, args));
-        return proxy(Statement.class, (proxy, m, a) -> onStatement(statement, m, a));
+        return proxy(Statement.class, (proxy, m, a) -> onStatement(connection, statement, m, a));
       }
       default -> {}
     }
@@ -156,8 +156,11 @@ public final class FaultyDataSource implements DataSource {
     return true;
   }
 
-  private @Nullable Object onStatement(Statement statement, Method method, Object[] args)
-      throws Throwable {
+  private @Nullable Object onStatement(
+      Connection connection, Statement statement, Method method, Object[] args) throws Throwable {
+    if (method.getName().equals("execute")) {
+      statementFault.before(connection, (String) args[0]);
+    }
     Object result = invoke(statement, method, args);
     if (method.getName().equals("executeQuery") && ((String) args[0]).contains("_timestamp")) {
       ResultSet rows = requireNonNull((ResultSet) result);
