@@ -89,7 +89,7 @@ final class ClassRules {
                 && !to.getName()
                     .matches(
                         "io\\.quorate\\.core\\.internal\\."
-                            + "(Internal|DetachedThreads|Minimum|ClassPath|(cli|tx)\\..*)")
+                            + "(Internal|DetachedThreads|Minimum|ClassPath|(cli|concurrent|tx)\\..*)")
                 && !module(from).equals(module(to)),
         "internal to another module");
   }

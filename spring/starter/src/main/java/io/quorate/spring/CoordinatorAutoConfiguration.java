@@ -93,7 +93,7 @@ public final class CoordinatorAutoConfiguration {
     return StrictBinding.validated("quorate.coordinator", properties.coordinator()::toConfig);
   }
 
-  /** Adds the observer and listener beans, which include the lifecycle's gate, to a config. */
+  /** Adds the observer and listener beans to a config, and delays the start until the context's. */
   record Wiring(
       RuntimeConfig base,
       ObjectProvider<TxObserver> observers,
@@ -101,7 +101,7 @@ public final class CoordinatorAutoConfiguration {
       CoordinatorLifecycle lifecycle) {
 
     RuntimeConfig config() {
-      RuntimeConfig config = base;
+      RuntimeConfig config = lifecycle.configure(base);
       for (TxObserver observer : observers.orderedStream().toList()) {
         config = config.observers().contains(observer) ? config : config.observedBy(observer);
       }

@@ -1,6 +1,6 @@
 package io.quorate.spring;
 
-import io.quorate.core.internal.tx.StartGate;
+import io.quorate.core.tx.runtime.Platform;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -11,7 +11,7 @@ import org.springframework.context.SmartLifecycle;
  * Starts the coordinators once all beans are initialized, before the web server and message
  * listeners, and closes them after those have stopped and before any bean is destroyed.
  */
-final class CoordinatorLifecycle implements SmartLifecycle, StartGate {
+final class CoordinatorLifecycle implements SmartLifecycle, Platform {
   /** Spring Boot starts the web server at {@code DEFAULT_PHASE - 2048}. */
   private static final int PHASE = DEFAULT_PHASE - 4096;
 
@@ -22,7 +22,7 @@ final class CoordinatorLifecycle implements SmartLifecycle, StartGate {
   private volatile boolean hasStopped;
 
   @Override
-  public void whenOpen(Runnable start) {
+  public void whenReady(Runnable start) {
     starts.add(start);
     if (hasStarted) {
       runStarts();

@@ -2,6 +2,7 @@ package io.quorate.core.tx.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.concurrent.InFlightCounter;
 import io.quorate.core.internal.tx.PooledCalls;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.CallLimit;
@@ -17,7 +18,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Performs calls, each on a thread of its own, and sees to it that each is answered once: by the
@@ -33,8 +33,7 @@ final class CallRunner {
   private final Observers observers;
   private final Set<Running<?>> running = ConcurrentHashMap.newKeySet();
   private final InFlightCounter out = new InFlightCounter();
-  private final FailureLog failures =
-      new FailureLog(LoggerFactory.getLogger(TransactionRuntime.class));
+  private final FailureLog failures = new FailureLog(Loggers.runtime());
   private volatile boolean stopped;
   private volatile boolean isDraining;
 

@@ -1,11 +1,13 @@
 package io.quorate.core.tx.runtime;
 
+import io.quorate.core.internal.concurrent.BackgroundLoop;
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.Membership;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Epoch;
-import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.FencedException;
+import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.ProtocolId;
@@ -16,97 +18,99 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Ownership} of an equal replica. Each turn releases evicted transactions, exchanges
- * requests, claims due work and removes dead members. It runs on a platform thread, because steps
- * can occupy all carriers of virtual threads, and continues without claiming while the runtime
- * drains.
+ * requests, claims due work and removes dead members. It continues, without claiming, while the
+ * engine drains.
  */
 final class ClaimLoop implements Ownership {
-  private static final Logger LOGGER = LoggerFactory.getLogger(TransactionRuntime.class);
+
   private static final int POLLS_PER_LEASE_MIN = 5;
 
-  private final TransactionRuntime runtime;
+  private final TransactionLog log;
+  private final Protocols protocols;
+  private final Scheduler scheduler;
+  private final HealthReporter health;
+  private final Lifecycle lifecycle;
+  private final Quarantine quarantine;
+  private final Logger logger;
+  private final Duration lease;
   private final Membership membership;
   private final Duration interval;
   private final Claims claims;
   private final RequestSender sender;
-  private final OutcomeWatcher watcher;
+
   private final FailureDetector detector;
-  private final Ticker ticker = Ticker.system();
-  private final Semaphore nudges = new Semaphore(0);
-  private final InFlightCounter running = new InFlightCounter();
+  private final Ticker ticker;
+  private final BackgroundLoop loop;
 
   /**
    * When to look for stranded transactions: after a failure, and once per lease for late commits.
    */
-  private volatile long auditAtNanos = ticker.nanos();
+  private volatile long auditAtNanos;
 
-  ClaimLoop(TransactionRuntime runtime, Membership membership, Predicate<TxId> isPinned) {
-    this.runtime = runtime;
+  ClaimLoop(
+      Tenure.Setup setup,
+      Engine engine,
+      RuntimePort port,
+      Membership membership,
+      Predicate<TxId> isPinned) {
     this.membership = membership;
-    RuntimeConfig config = runtime.config();
+    RuntimeConfig config = setup.config();
+    log = setup.log();
+    protocols = setup.protocols();
+    scheduler = setup.scheduler();
+    health = setup.health();
+    lifecycle = engine.lifecycle();
+    quarantine = engine.quarantine();
+    logger = Loggers.of(port);
+    lease = config.lease();
+    ticker = scheduler.ticker();
+    auditAtNanos = ticker.nanos();
     interval =
-        Collections.min(
-            List.of(config.pollInterval(), config.lease().dividedBy(POLLS_PER_LEASE_MIN)));
-    claims = new Claims(runtime, membership, isPinned);
-    sender = new RequestSender(runtime, membership);
-    watcher =
-        new OutcomeWatcher(
-            runtime.log(), runtime.views(), runtime.waiters(), runtime.live()::contains);
+        Collections.min(List.of(config.pollInterval(), lease.dividedBy(POLLS_PER_LEASE_MIN)));
+    loop =
+        new BackgroundLoop(
+            "quorate-replica-" + membership.epoch().number(),
+            interval,
+            this::runOnce,
+            this::onFailure);
+    claims = new Claims(log, config, engine, port, membership, isPinned, loop::nudge);
+    sender = new RequestSender(log, config, engine.views(), lifecycle, port, membership);
     detector = new FailureDetector(interval);
   }
 
   @Override
   public void start() {
-    running.begin();
-    Thread.ofPlatform()
-        .daemon()
-        .name("quorate-replica-" + membership.epoch().number())
-        .start(this::run);
-    watcher.start(interval);
+    scheduler.start(loop, Duration.ZERO);
   }
 
-  private void run() {
-    try {
-      while (!runtime.isStopped()) {
-        turnOrReport();
-      }
-    } finally {
-      running.end();
-    }
-  }
-
-  private void turnOrReport() {
+  private Duration runOnce() {
     try {
       turn();
-      runtime.health().works(Health.Part.RECOVERY);
-      boolean unused = nudges.tryAcquire(interval.toNanos(), TimeUnit.NANOSECONDS);
-      nudges.drainPermits();
+      health.onSuccess(HealthReporter.Part.RECOVERY);
     } catch (FencedException fenced) {
-      runtime.fenced(fenced);
-    } catch (InterruptedException | RuntimeException | Error failed) {
-      // Only stopping ends the loop: a member that renews but never polls would strand its work.
-      detector.reset();
-      auditAtNanos = ticker.nanos();
-      runtime.health().failed(Health.Part.RECOVERY, failed);
-      LOGGER.debug("replica poll failed", failed);
-      LockSupport.parkNanos(interval.toNanos());
+      lifecycle.fenced(fenced);
     }
+    return interval;
+  }
+
+  private void onFailure(Throwable failure, boolean isFirst) {
+    detector.reset();
+    auditAtNanos = ticker.nanos();
+    health.onFailure(HealthReporter.Part.RECOVERY, failure);
+    logger.debug("replica poll failed", failure);
   }
 
   private void turn() throws FencedException {
     if (ticker.nanos() - auditAtNanos >= 0) {
-      auditAtNanos = ticker.nanos() + runtime.config().lease().toNanos();
+      auditAtNanos = ticker.nanos() + lease.toNanos();
       if (!claims.recoverStranded()) {
         auditAtNanos = ticker.nanos();
       }
@@ -117,7 +121,7 @@ final class ClaimLoop implements Ownership {
     poll.responses().forEach(sender::onResponse);
     for (Membership.Peer peer : detector.observe(poll.peers(), ticker.nanos())) {
       if (membership.remove(peer)) {
-        LOGGER.warn(
+        logger.warn(
             "replica removed member={} owner={} lease={}",
             peer.number(),
             peer.owner(),
@@ -129,23 +133,20 @@ final class ClaimLoop implements Ownership {
 
   @Override
   public void nudge() {
-    if (nudges.availablePermits() == 0) {
-      nudges.release();
-    }
+    loop.nudge();
   }
 
   @Override
   public void stop() {
-    if (runtime.isStopped()) {
-      watcher.stop();
+    if (lifecycle.isStopped()) {
+      loop.close();
       sender.abandonAllIfStopped();
-      nudge();
     }
   }
 
   @Override
   public void awaitStopped(Duration timeout) {
-    running.awaitNone(timeout);
+    scheduler.awaitStopped(loop, timeout);
   }
 
   @Override
@@ -160,27 +161,22 @@ final class ClaimLoop implements Ownership {
 
   @Override
   public boolean isOfAnotherKind(ProtocolId id) {
-    return !runtime.protocols().families().contains(id.family());
+    return !protocols.families().contains(id.family());
   }
 
   @Override
-  public boolean hasPeers() {
-    return true;
-  }
-
-  @Override
-  public Outcome<byte[]> pending(TxId tx) {
-    return watcher.pending(tx);
+  public @Nullable String quarantineReason(TxId tx) {
+    return quarantine.why(tx);
   }
 
   @Override
   public boolean forward(
       TxId tx, Function<Instant, Input> input, CompletableFuture<Standing> result) {
-    TxHead head = runtime.log().head(tx).orElse(null);
+    TxHead head = log.head(tx).orElse(null);
     if (head == null || head.status() == TxHead.Status.ENDED) {
       return false;
     }
-    sender.add(head, input.apply(runtime.now()), result);
+    sender.add(head, input.apply(log.now()), result);
     nudge();
     return true;
   }
@@ -197,7 +193,7 @@ final class ClaimLoop implements Ownership {
 
   @Override
   public void retryLater(TxId tx) {
-    if (runtime.quarantine().contains(tx)) {
+    if (quarantine.contains(tx)) {
       claims.retry(tx);
     } else {
       auditAtNanos = ticker.nanos();

@@ -8,6 +8,7 @@ import io.quorate.core.internal.tx.Membership.Message;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
@@ -21,7 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the transactions that a replica owns in the log equal to those in its memory: it loads what
@@ -29,12 +29,20 @@ import org.slf4j.LoggerFactory;
  * overlap.
  */
 final class Claims {
-  private static final Logger LOGGER = LoggerFactory.getLogger(TransactionRuntime.class);
 
   /** Keeps the result of a claim small enough to be sent without waiting for the client. */
   private static final int BATCH_MAX = 256;
 
-  private final TransactionRuntime runtime;
+  private final TransactionLog log;
+  private final RuntimeConfig config;
+  private final Engine engine;
+  private final LiveTable table;
+  private final Quarantine quarantine;
+  private final Protocols protocols;
+  private final Views views;
+  private final TransactionEvents events;
+  private final Logger logger;
+  private final Runnable nudge;
   private final Membership membership;
   private final RequestReceiver receiver;
   private final RecoverySlots slots;
@@ -53,17 +61,33 @@ final class Claims {
 
   private volatile boolean hasBacklog;
 
-  Claims(TransactionRuntime runtime, Membership membership, Predicate<TxId> isPinned) {
-    this.isPinned = isPinned;
-    this.runtime = runtime;
+  Claims(
+      TransactionLog log,
+      RuntimeConfig config,
+      Engine engine,
+      RuntimePort port,
+      Membership membership,
+      Predicate<TxId> isPinned,
+      Runnable nudge) {
+    this.log = log;
+    this.config = config;
+    this.engine = engine;
     this.membership = membership;
-    receiver = new RequestReceiver(runtime, membership);
-    slots = new RecoverySlots(runtime, this::nudgeIfWorthwhile);
+    this.isPinned = isPinned;
+    this.nudge = nudge;
+    table = engine.live();
+    quarantine = engine.quarantine();
+    protocols = engine.protocols();
+    views = engine.views();
+    events = engine.events();
+    logger = Loggers.of(port);
+    receiver = new RequestReceiver(log, membership, nudge);
+    slots = new RecoverySlots(port, config.recoveriesMax(), this::nudgeIfWorthwhile);
   }
 
   void onEvicted(LiveTransaction<?> evicted) {
     if (evicted.isUnfinished() && !isPinned.test(evicted.tx())) {
-      runtime.events().onHandover(evicted.tx());
+      events.onHandover(evicted.tx());
       releases.put(
           evicted.tx(),
           new Held(evicted.tx(), evicted.epoch().number(), evicted.isHistoryComplete()));
@@ -76,17 +100,15 @@ final class Claims {
   }
 
   private int capacity() {
-    return Math.clamp(
-        runtime.config().liveMax() - runtime.live().size(), 0, Math.min(BATCH_MAX, slots.free()));
+    return Math.clamp(engine.freeCapacity(), 0, Math.min(BATCH_MAX, slots.free()));
   }
 
   /** Claims commit one after another, so a backlog is claimed in at least half-full batches. */
   private void nudgeIfWorthwhile() {
-    RuntimeConfig config = runtime.config();
     if (hasBacklog
         && 2 * capacity()
             >= Math.min(BATCH_MAX, Math.min(config.recoveriesMax(), config.liveMax()))) {
-      runtime.nudge();
+      nudge.run();
     }
   }
 
@@ -99,7 +121,7 @@ final class Claims {
   boolean recoverStranded() {
     Set<Held> unconfirmed = new HashSet<>();
     for (Held held : membership.held()) {
-      LiveTransaction<?> live = runtime.live().get(held.tx());
+      LiveTransaction<?> live = table.get(held.tx());
       if (live == null && missing.contains(held)) {
         recover(held);
       } else if (live == null || live.firstRecord() == null) {
@@ -114,7 +136,7 @@ final class Claims {
     TxId tx = held.tx();
     if (!isPinned.test(tx)) {
       releases.putIfAbsent(tx, held);
-    } else if (!runtime.quarantine().contains(tx)) {
+    } else if (!quarantine.contains(tx)) {
       reclaims.put(tx, new Candidate(tx, null, membership.epoch().number(), held.token(), false));
     }
   }
@@ -128,8 +150,8 @@ final class Claims {
       membership.release(evicted);
       for (Held held : evicted) {
         releases.remove(held.tx(), held);
-        if (!runtime.quarantine().contains(held.tx())) {
-          runtime.quarantine().forget(held.tx()); // It may end on another replica.
+        if (!quarantine.contains(held.tx())) {
+          quarantine.forget(held.tx()); // It may end on another replica.
         }
       }
     }
@@ -139,7 +161,7 @@ final class Claims {
   Membership.Poll poll() throws FencedException {
     Set<TxId> retried = Set.copyOf(retries);
     List<TxId> skipped =
-        runtime.quarantine().list(null, Integer.MAX_VALUE).stream()
+        quarantine.list(null, Integer.MAX_VALUE).stream()
             .map(SetAsideTransaction::tx)
             .filter(tx -> !retried.contains(tx))
             .toList();
@@ -157,14 +179,14 @@ final class Claims {
       wanted.putAll(reclaims);
       reclaims.clear();
     }
-    boolean isDraining = !runtime.isRunning();
+    boolean isDraining = !engine.lifecycle().isRunning();
     if (!wanted.isEmpty() && !isDraining) {
       membership.claim(wanted.values()).forEach(claim -> resume(claim, poll.requests()));
     }
     hasBacklog = poll.due().size() == limit && !isDraining;
     for (TxId tx : retried) {
       if (!hasBacklog && !wanted.containsKey(tx) && retries.remove(tx)) {
-        runtime.quarantine().forget(tx); // Another replica has continued it.
+        quarantine.forget(tx); // Another replica has continued it.
       }
     }
     nudgeIfWorthwhile();
@@ -173,11 +195,11 @@ final class Claims {
 
   private boolean canRun(Candidate candidate) {
     ProtocolId id = candidate.protocol();
-    if (id == null || runtime.protocols().reads(id)) {
+    if (id == null || protocols.reads(id)) {
       return true;
     }
-    if (unknownProtocols.add(id) && runtime.protocols().families().contains(id.family())) {
-      LOGGER.warn("definition left to other replicas definition={} tx={}", id, candidate.tx());
+    if (unknownProtocols.add(id) && protocols.families().contains(id.family())) {
+      logger.warn("definition left to other replicas definition={} tx={}", id, candidate.tx());
     }
     return false;
   }
@@ -191,10 +213,10 @@ final class Claims {
     if (target.holder() != membership.epoch().number()) {
       return false;
     }
-    LiveTransaction<?> live = runtime.live().get(target.tx());
+    LiveTransaction<?> live = table.get(target.tx());
     if (live == null) {
       recover(new Held(target.tx(), target.token(), false));
-      runtime.nudge();
+      nudge.run();
     } else {
       receiver.deliver(message, live);
     }
@@ -203,15 +225,13 @@ final class Claims {
 
   /** Loads a transaction if it has ended, which needs no claim because nothing can be appended. */
   boolean loadEnded(TxId tx, Consumer<LiveTransaction<?>> onLoaded) {
-    List<LogRecord> history = runtime.log().read(tx);
+    List<LogRecord> history = log.read(tx);
     if (history.isEmpty() || history.getLast().kind() != LogRecord.Kind.END) {
       return false;
     }
     ResumePoint point = new ResumePoint(history, membership.epoch(), false, false);
     try {
-      admit(
-          LiveTransaction.resuming(runtime, runtime.views().reader(history), point, () -> {}),
-          onLoaded);
+      admit(engine.resuming(views.reader(history), point, () -> {}), onLoaded);
       return true;
     } catch (UnreadableHistoryException ofAnotherKind) {
       return false;
@@ -225,24 +245,23 @@ final class Claims {
         requests.stream().filter(each -> each.target().tx().equals(tx)).toList();
     try {
       // Reading a damaged history again throws the exception that describes the damage.
-      List<LogRecord> history =
-          claim.history().isEmpty() ? runtime.log().read(tx) : claim.history();
-      TransactionProtocol<?> protocol = runtime.views().reader(history);
+      List<LogRecord> history = claim.history().isEmpty() ? log.read(tx) : claim.history();
+      TransactionProtocol<?> protocol = views.reader(history);
       ResumePoint point =
           new ResumePoint(history, claim.epoch(), claim.afterCrash(), claim.isSuspect());
       Runnable onIdle = messages.isEmpty() && slots.free() > 0 ? slots.acquire() : () -> {};
       admit(
-          LiveTransaction.resuming(runtime, protocol, point, onIdle),
+          engine.resuming(protocol, point, onIdle),
           live -> messages.forEach(message -> receiver.deliver(message, live)));
-    } catch (UnreadableHistoryException | RuntimeException unreadable) {
-      runtime.events().onFailure(tx, unreadable);
+    } catch (Throwable unreadable) {
+      events.onFailure(tx, unreadable);
       releases.put(tx, new Held(tx, claim.epoch().number(), !claim.afterCrash()));
     }
   }
 
   /** Replaces any instance with the same ID, which is a repeated start or has an older token. */
   private void admit(LiveTransaction<?> loaded, Consumer<LiveTransaction<?>> onLoaded) {
-    LiveTransaction<?> stale = runtime.live().putIfAbsent(loaded);
+    LiveTransaction<?> stale = table.putIfAbsent(loaded);
     if (stale == null) {
       onLoaded.accept(loaded);
       loaded.runAsync(RuntimePort.Context.DETACHED);

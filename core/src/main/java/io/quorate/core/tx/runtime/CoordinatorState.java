@@ -27,10 +27,6 @@ public record CoordinatorState(Status status, String why) {
     STOPPED
   }
 
-  static final CoordinatorState RUNNING = new CoordinatorState(Status.RUNNING, "");
-  static final CoordinatorState CLOSED =
-      new CoordinatorState(Status.STOPPED, "the coordinator was closed");
-
   public CoordinatorState {
     requireNonNull(status, "status");
     requireNonNull(why, "why");

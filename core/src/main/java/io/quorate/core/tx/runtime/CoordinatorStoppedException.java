@@ -9,7 +9,12 @@ import org.jspecify.annotations.Nullable;
 public final class CoordinatorStoppedException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
-  CoordinatorStoppedException(String message, @Nullable Throwable cause) {
+  /**
+   * For the coordinators' own use.
+   *
+   * @hidden
+   */
+  public CoordinatorStoppedException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

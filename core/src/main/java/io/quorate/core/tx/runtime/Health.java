@@ -1,111 +1,126 @@
 package io.quorate.core.tx.runtime;
 
 import io.quorate.core.tx.Epoch;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Combines what the parts of a coordinator report about its log into one state; reports each change
- * once.
+ * The only source of a coordinator's state. It combines the reports of the parts, and notifies the
+ * listeners of each change, once and in order. Thread-safe.
  */
-final class Health {
-  /** The parts that call the log periodically. */
-  enum Part {
-    RECOVERY,
-    LEASE
-  }
+final class Health implements HealthReporter {
+  static final String CLOSED = "the coordinator was closed";
+  private static final CoordinatorState RUNNING =
+      new CoordinatorState(CoordinatorState.Status.RUNNING, "");
 
+  private final RuntimeConfig config;
+  private final boolean reacquires;
   private final Logger logger;
-  private final Epoch epoch;
-  private final List<CoordinatorListener> listeners;
   private final ReentrantLock lock = new ReentrantLock();
+  private final Set<Part> failing = EnumSet.noneOf(Part.class);
 
-  /** Changed under the lock only; read without it. */
-  private volatile CoordinatorState state = CoordinatorState.RUNNING;
+  /** Changed only under the lock. */
+  private volatile CoordinatorState state = RUNNING;
 
-  private final Map<Part, String> failing = new EnumMap<>(Part.class);
+  private volatile Epoch epoch = Epoch.NONE;
 
-  Health(Epoch epoch, List<CoordinatorListener> listeners, Logger logger) {
+  /** With {@code reacquires}, fencing is an outage rather than the end of the coordinator. */
+  Health(RuntimeConfig config, boolean reacquires, Logger logger) {
+    this.config = config;
+    this.reacquires = reacquires;
     this.logger = logger;
-    this.epoch = epoch;
-    this.listeners = listeners;
   }
 
   CoordinatorState state() {
     return state;
   }
 
-  /** The log did not answer. */
-  void failed(Part part, Throwable why) {
+  @Override
+  public void onFailure(Part part, Throwable cause) {
+    if (fail(part, cause.toString())) {
+      logger.warn("log unavailable epoch={} asked_by={} cause={}", epoch, part, cause.toString());
+    }
+  }
+
+  @Override
+  public boolean onSuccess(Part part) {
+    return state.status() == CoordinatorState.Status.LOG_AWAY && recover(EnumSet.of(part));
+  }
+
+  /**
+   * Reports that an attempt to acquire the log has reached it, so earlier failures are obsolete.
+   *
+   * @param acquired {@link Epoch#NONE} if another coordinator holds the log
+   */
+  void onLogReached(Epoch acquired) {
+    epoch = acquired;
+    recover(EnumSet.allOf(Part.class));
+  }
+
+  @Override
+  public void onEngineStopped(CoordinatorStoppedException cause) {
+    if (!reacquires) {
+      stop(String.valueOf(cause.getMessage()), Level.WARN);
+    } else if (state.status() != CoordinatorState.Status.STOPPED) {
+      logger.warn("replica was fenced and will rejoin owner={}", config.owner());
+      fail(Part.ACQUISITION, "this replica was fenced and is rejoining");
+    }
+  }
+
+  void onClose() {
+    stop(CLOSED, Level.INFO);
+  }
+
+  private void stop(String why, Level level) {
+    if (become(new CoordinatorState(CoordinatorState.Status.STOPPED, why))) {
+      logger.atLevel(level).log("coordinator stopped epoch={} cause={}", epoch, why);
+    }
+  }
+
+  private boolean fail(Part part, String why) {
     lock.lock();
     try {
-      failing.put(part, why.toString());
-      if (state.status() == CoordinatorState.Status.RUNNING) {
-        logger.warn("log unavailable epoch={} asked_by={} cause={}", epoch, part, why.toString());
-        become(new CoordinatorState(CoordinatorState.Status.LOG_AWAY, why.toString()));
-      }
+      failing.add(part);
+      return become(new CoordinatorState(CoordinatorState.Status.LOG_AWAY, why));
     } finally {
       lock.unlock();
     }
   }
 
-  /** The log answered; returns whether it had been unavailable. */
-  boolean works(Part part) {
-    if (state.status() != CoordinatorState.Status.LOG_AWAY) {
-      return false;
-    }
+  private boolean recover(Set<Part> parts) {
     lock.lock();
     try {
-      boolean news = failing.remove(part) != null;
-      if (failing.isEmpty() && state.status() == CoordinatorState.Status.LOG_AWAY) {
+      boolean hadFailed = failing.removeAll(parts);
+      if (failing.isEmpty() && become(RUNNING)) {
         logger.info("log available again epoch={}", epoch);
-        become(CoordinatorState.RUNNING);
       }
-      return news;
+      return hadFailed;
     } finally {
       lock.unlock();
     }
   }
 
-  /** The coordinator has stopped for ever: because it was closed, or because it had to. */
-  void stopped(String why, boolean closed) {
+  /** Returns whether the status has changed. {@code STOPPED} is final. */
+  private boolean become(CoordinatorState next) {
     lock.lock();
     try {
-      if (state.status() != CoordinatorState.Status.STOPPED) {
-        logger
-            .atLevel(closed ? Level.INFO : Level.WARN)
-            .log("coordinator stopped epoch={} cause={}", epoch, why);
-        become(new CoordinatorState(CoordinatorState.Status.STOPPED, why));
+      if (state.status() == next.status() || state.status() == CoordinatorState.Status.STOPPED) {
+        return false;
       }
+      state = next;
+      for (CoordinatorListener listener : config.listeners()) {
+        try {
+          listener.on(next);
+        } catch (Throwable failed) {
+          logger.warn("listener failed state={}", next, failed);
+        }
+      }
+      return true;
     } finally {
       lock.unlock();
-    }
-  }
-
-  /** Adopts a state that has been logged elsewhere, unless the coordinator has stopped. */
-  void publish(CoordinatorState next) {
-    lock.lock();
-    try {
-      if (state.status() != CoordinatorState.Status.STOPPED && state.status() != next.status()) {
-        become(next);
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void become(CoordinatorState next) {
-    state = next;
-    for (CoordinatorListener listener : listeners) {
-      try {
-        listener.on(next);
-      } catch (RuntimeException | Error failed) {
-        logger.warn("listener failed state={}", next, failed);
-      }
     }
   }
 }

@@ -6,7 +6,6 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.log.SequenceConflictException;
-import io.quorate.core.tx.log.TransactionLogException;
 import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.Transition;
@@ -28,7 +27,8 @@ final class LiveCalls<S> {
   /** The caller on whose thread the calls run, and the calls that it has yet to make. */
   private record Inline(OutcomeFuture caller, ArrayDeque<Call> queued) {}
 
-  private final TransactionRuntime runtime;
+  private final RuntimePort port;
+  private final TransactionEvents events;
   private final LiveTransaction<S> live;
   private final List<InFlight> inFlight = new ArrayList<>(0);
   private @Nullable Inline inline;
@@ -36,8 +36,9 @@ final class LiveCalls<S> {
   /** Calls inherit thread-locals only while they derive from the caller that began it. */
   private Context context = Context.INHERITED;
 
-  LiveCalls(TransactionRuntime runtime, LiveTransaction<S> live) {
-    this.runtime = runtime;
+  LiveCalls(RuntimePort port, TransactionEvents events, LiveTransaction<S> live) {
+    this.port = port;
+    this.events = events;
     this.live = live;
   }
 
@@ -54,12 +55,12 @@ final class LiveCalls<S> {
   /** Makes the queued calls and their successors, until one does not return {@code Ok}. */
   void runInline() throws FencedException, SequenceConflictException, LogFullException {
     for (Call call = nextInline(); call != null; call = nextInline()) {
-      Verdict verdict = runtime.port().callInline(live.protocol(), live.state(), call);
+      Verdict verdict = port.callInline(live.protocol(), live.state(), call);
       if (!(verdict instanceof Verdict.Ok)) {
         leaveInlineMode();
       }
       if (verdict == null) {
-        start(call); // Never begun: the transaction waits for it until the runtime has stopped.
+        start(call); // Never begun: the transaction waits for it until the engine has stopped.
       } else {
         applyReply(call, verdict);
       }
@@ -78,7 +79,7 @@ final class LiveCalls<S> {
     }
     inline = null;
     if (!previous.caller().isDone()) {
-      runtime.waiters().add(live.tx(), previous.caller());
+      events.addCaller(live.tx(), previous.caller());
     }
     if (!live.isEvicted()) {
       previous.queued().forEach(this::start);
@@ -105,7 +106,7 @@ final class LiveCalls<S> {
     RuntimePort.ReplyHandler handler =
         (verdict, hasReturned) -> live.onReply(call, verdict, hasReturned);
     Context chosen = call.ref().attempt() == 1 && live.isPoolable() ? Context.POOLED : context;
-    Runnable cancel = runtime.port().call(live.protocol(), live.state(), call, chosen, handler);
+    Runnable cancel = port.call(live.protocol(), live.state(), call, chosen, handler);
     inFlight.add(new InFlight(call, cancel));
   }
 
@@ -134,29 +135,26 @@ final class LiveCalls<S> {
   private void applyReply(Call call, Verdict verdict)
       throws FencedException, SequenceConflictException, LogFullException {
     try {
-      boolean unused = live.step(new Input.Reply(call, verdict, runtime.now()));
+      boolean unused = live.step(new Input.Reply(call, verdict, live.now()));
     } catch (LogWriter.RejectedException rejected) {
       if (!(verdict instanceof Verdict.Ok(byte[] result) && result.length > 0)) {
         throw rejected;
       }
       // Logs have size limits of their own. Skipping the transaction would repeat the call forever.
       Verdict unstorable = new UnstorableResultException(rejected).toVerdict();
-      boolean unused = live.step(new Input.Reply(call, unstorable, runtime.now()));
+      boolean unused = live.step(new Input.Reply(call, unstorable, live.now()));
     }
   }
 
-  /** Records that a call has returned while the runtime was closing; returns the state after it. */
-  S recordInterrupted(S state, Call call) {
+  /** Records that a call has returned while the engine was closing; returns the state after it. */
+  S recordInterrupted(LogWriter writer, S state, Call call) {
     try {
-      Transition<S> noted = live.protocol().interrupted(state, call, runtime.now());
-      runtime.writer().append(live.epoch(), noted.records());
+      Transition<S> noted = live.protocol().interrupted(state, call, live.now());
+      writer.append(live.epoch(), noted.records());
       return noted.next();
-    } catch (TransactionLogException | RuntimeException notWritten) {
+    } catch (Throwable notWritten) {
       // The next coordinator counts the call as one that was cut off by a crash.
-      runtime
-          .port()
-          .logger(TransactionRuntime.class)
-          .debug("interrupted call not recorded tx={}", live.tx(), notWritten);
+      Loggers.of(port).debug("interrupted call not recorded tx={}", live.tx(), notWritten);
       return state;
     }
   }

@@ -3,6 +3,7 @@ package io.quorate.core.tx.runtime;
 import io.quorate.core.tx.TxId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,5 +60,9 @@ final class LiveTable {
     loads.remove(
         transaction.tx()); // First, so that no loader finds the ID free and its ticket valid.
     transactions.remove(transaction.tx(), transaction);
+  }
+
+  void forEach(Consumer<LiveTransaction<?>> action) {
+    transactions.values().forEach(action);
   }
 }

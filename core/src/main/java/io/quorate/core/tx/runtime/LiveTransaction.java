@@ -26,6 +26,7 @@ import io.quorate.core.tx.runtime.LogWriter.TransitionFactory;
 import io.quorate.core.tx.runtime.RuntimePort.Context;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -45,10 +46,25 @@ final class LiveTransaction<S> {
     void run() throws FencedException, SequenceConflictException, LogFullException;
   }
 
+  /** The parts of an engine that all of its transactions use. */
+  record Collaborators(
+      RuntimePort port,
+      LogWriter writer,
+      InstantSource clock,
+      Lifecycle lifecycle,
+      TransactionEvents events,
+      LiveTable table,
+      Ownership ownership) {}
+
   /** A wait of this length ends the transaction's span, which could not be exported before. */
   private static final Duration LONG_WAIT = Duration.ofMinutes(1);
 
-  private final TransactionRuntime runtime;
+  private final LogWriter writer;
+  private final InstantSource clock;
+  private final Lifecycle lifecycle;
+  private final TransactionEvents events;
+  private final LiveTable table;
+  private final Ownership ownership;
   private final TransactionProtocol<S> protocol;
   private final TxId tx;
   private final RuntimePort.Mailbox mailbox;
@@ -61,6 +77,13 @@ final class LiveTransaction<S> {
   private volatile @Nullable LogRecord firstRecord;
 
   private volatile @Nullable S state;
+
+  /** The latest state that is known to be durable, unlike one after {@code LAZY} records. */
+  private volatile @Nullable S durableState;
+
+  /** Set before the callers' standing is remembered, so that no caller attaches after that. */
+  private volatile boolean isLeaving;
+
   private volatile boolean evicted;
   private @Nullable Instant dueInLog;
   private boolean isUnfinished;
@@ -73,29 +96,25 @@ final class LiveTransaction<S> {
   /** The caller whose thread-locals this transaction's threads may have inherited. */
   private @Nullable OutcomeFuture starter;
 
-  LiveTransaction(
-      TransactionRuntime runtime, TransactionProtocol<S> protocol, TxId tx, Epoch epoch) {
-    this.runtime = runtime;
+  LiveTransaction(Collaborators with, TransactionProtocol<S> protocol, TxId tx, Epoch epoch) {
+    this.writer = with.writer();
+    this.clock = with.clock();
+    this.lifecycle = with.lifecycle();
+    this.events = with.events();
+    this.table = with.table();
+    this.ownership = with.ownership();
     this.protocol = protocol;
     this.tx = tx;
     this.epoch = epoch;
-    this.mailbox = runtime.port().newMailbox(tx);
-    this.calls = new LiveCalls<>(runtime, this);
+    this.mailbox = with.port().newMailbox(tx);
+    this.calls = new LiveCalls<>(with.port(), events, this);
   }
 
-  /**
-   * Creates a transaction whose first job resumes it. The caller adds it to the {@link LiveTable}
-   * and then calls {@link #runAsync}.
-   *
-   * @param onIdle runs once, when no call is in flight or the transaction is evicted
-   */
+  /** Implements {@link Engine#resuming}. */
   static <S> LiveTransaction<S> resuming(
-      TransactionRuntime runtime,
-      TransactionProtocol<S> protocol,
-      ResumePoint point,
-      Runnable onIdle) {
+      Collaborators with, TransactionProtocol<S> protocol, ResumePoint point, Runnable onIdle) {
     LiveTransaction<S> live =
-        new LiveTransaction<>(runtime, protocol, point.history().getFirst().tx(), point.epoch());
+        new LiveTransaction<>(with, protocol, point.history().getFirst().tx(), point.epoch());
     live.onIdle = onIdle;
     boolean unused = live.enqueue(() -> live.resume(point), () -> {});
     return live;
@@ -111,6 +130,10 @@ final class LiveTransaction<S> {
 
   TransactionProtocol<S> protocol() {
     return protocol;
+  }
+
+  Instant now() {
+    return clock.instant();
   }
 
   LiveCalls<S> calls() {
@@ -148,7 +171,17 @@ final class LiveTransaction<S> {
   }
 
   boolean isPending() {
-    return standing().map(Standing::outcome).orElse(null) instanceof Outcome.Pending;
+    return !isLeaving && standing().map(Standing::outcome).orElse(null) instanceof Outcome.Pending;
+  }
+
+  /** Keeps a durable decision for the callers, who are about to be released without an outcome. */
+  void rememberDecision() {
+    events.remember(
+        tx,
+        () ->
+            Optional.ofNullable(durableState)
+                .map(protocol::standing)
+                .filter(durable -> durable.direction() != Outcome.Direction.UNDECIDED));
   }
 
   /**
@@ -188,11 +221,11 @@ final class LiveTransaction<S> {
         () -> {
           boolean applied;
           try {
-            applied = step(input.apply(runtime.now()));
+            applied = step(input.apply(now()));
           } catch (ResolutionRefusedException | RequestRefusedException refused) {
             result.accept(null, refused);
             return;
-          } catch (Exception | Error failed) {
+          } catch (Throwable failed) {
             result.accept(null, RequestDispatcher.requestFailure(tx, failed));
             throw failed;
           }
@@ -210,8 +243,8 @@ final class LiveTransaction<S> {
     Runnable ifEvicted =
         () -> {
           S last = state;
-          if (hasReturned && last != null && runtime.isStopped()) {
-            state = calls.recordInterrupted(last, call);
+          if (hasReturned && last != null && lifecycle.isStopped()) {
+            state = calls.recordInterrupted(writer, last, call);
           }
         };
     if (enqueue(() -> calls.finish(call, verdict), ifEvicted)) {
@@ -220,7 +253,7 @@ final class LiveTransaction<S> {
   }
 
   private void execute(Job job, Runnable ifEvicted) {
-    if (runtime.isStopped()) {
+    if (lifecycle.isStopped()) {
       evict();
     }
     if (evicted) {
@@ -233,17 +266,18 @@ final class LiveTransaction<S> {
       if (timer != null) {
         evictIfWaitingInLog();
       } else if (isIdle()) {
-        evict(); // It has ended, or only a request can continue it.
+        evictIdle(); // It has ended, or only a request can continue it.
       }
     } catch (LogUnavailableException | IndeterminateException unavailable) {
       evict();
-      runtime.events().onLogUnavailable(tx, unavailable);
+      events.onLogUnavailable(tx, unavailable);
+      ownership.retryLater(tx);
     } catch (FencedException fenced) {
       evict();
-      runtime.fenced(fenced);
-    } catch (SequenceConflictException | LogFullException | RuntimeException | Error failed) {
+      lifecycle.fenced(fenced);
+    } catch (Throwable failed) {
       evict();
-      runtime.events().onFailure(tx, failed);
+      events.onFailure(tx, failed);
     }
     if (evicted || calls.isIdle()) {
       notifyIdle();
@@ -255,13 +289,12 @@ final class LiveTransaction<S> {
     starter = start.caller();
     Instant writtenAt = start.writtenAt();
     if (writtenAt == null) {
-      Optional<String> trace = runtime.events().currentTrace();
+      Optional<String> trace = events.currentTrace();
       commit(
           busy ->
               trace.isEmpty()
-                  ? protocol.begin(tx, start.input(), epoch, runtime.now(), busy)
-                  : protocol.beginTraced(
-                      tx, start.input(), epoch, runtime.now(), busy, trace.get()));
+                  ? protocol.begin(tx, start.input(), epoch, now(), busy)
+                  : protocol.beginTraced(tx, start.input(), epoch, now(), busy, trace.get()));
     } else {
       apply(protocol.begin(tx, start.input(), epoch, writtenAt, Map.of()));
     }
@@ -276,14 +309,14 @@ final class LiveTransaction<S> {
     firstRecord = point.history().getFirst();
     state = null;
     noteLast(point.history().getLast(), !point.afterCrash());
-    CallScope.Scope trace = runtime.events().enterTrace(protocol, point);
+    CallScope.Scope trace = events.enterTrace(protocol, point);
     try {
-      commit(point.recovery(protocol, runtime.now()));
+      commit(point.recovery(protocol, now()));
     } finally {
       trace.close();
     }
     if (!evicted) {
-      runtime.events().onResumed(tx);
+      events.onResumed(tx);
     }
   }
 
@@ -295,11 +328,12 @@ final class LiveTransaction<S> {
       commit(next);
     } catch (SequenceConflictException conflict) {
       // Another process, such as an operator's, has appended to this transaction.
-      Optional<ResumePoint> point = runtime.ownership().reload(tx);
+      Optional<ResumePoint> point = ownership.reload(tx);
       if (point.isPresent()) {
         resume(point.get());
       } else {
         evict();
+        events.onNotReloaded(tx);
       }
       if (evicted) {
         return false;
@@ -316,16 +350,23 @@ final class LiveTransaction<S> {
   private void commit(TransitionFactory<S> factory)
       throws FencedException, SequenceConflictException, LogFullException {
     try {
-      apply(runtime.writer().write(tx, epoch, factory));
+      apply(writer.write(tx, epoch, factory));
     } catch (UnreadableHistoryException unreadable) {
       evict();
-      runtime.events().onFailure(tx, unreadable);
+      events.onFailure(tx, unreadable);
     }
   }
 
   /** Publishes the state and performs the effects of a transition whose records are appended. */
   private void apply(Transition<S> transition) {
+    boolean isDurable =
+        transition.records().isEmpty()
+            ? state == null
+            : transition.records().getLast().force() == LogRecord.Force.FORCED;
     state = transition.next();
+    if (isDurable) {
+      durableState = state;
+    }
     if (transition.records().isEmpty() && transition.effects().isEmpty()) {
       return;
     }
@@ -342,9 +383,9 @@ final class LiveTransaction<S> {
       switch (effect) {
         case Effect.Start(Call call) -> calls.start(call);
         case Effect.WakeAt(Instant at) -> wakeAt = at;
-        case Effect.GoOn() -> submit(() -> step(new Input.Tick(runtime.now())), () -> {});
+        case Effect.GoOn() -> submit(() -> step(new Input.Tick(now())), () -> {});
         case Effect.Answer(Outcome<byte[]> outcome) -> report(outcome);
-        case Effect.Emit(TxEvent event) -> runtime.events().emit(event);
+        case Effect.Emit(TxEvent event) -> events.emit(event);
       }
     }
     // Last, because the other effects determine whether the transaction can be evicted.
@@ -371,10 +412,10 @@ final class LiveTransaction<S> {
 
   private void report(Outcome<byte[]> outcome) {
     if (outcome instanceof Outcome.Hazard<byte[]> hazard) {
-      runtime.events().onHazard(hazard);
+      events.onHazard(hazard);
     }
     calls.completeInlineCaller(outcome);
-    runtime.waiters().complete(tx, outcome, starter);
+    events.onOutcome(tx, outcome, starter);
   }
 
   /** Reports an outcome that was reached before the present callers attached. */
@@ -383,7 +424,7 @@ final class LiveTransaction<S> {
       Outcome<byte[]> outcome = protocol.standing(state()).outcome();
       if (!(outcome instanceof Outcome.Pending)) {
         calls.completeInlineCaller(outcome);
-        runtime.waiters().complete(tx, outcome, null);
+        events.onOutcome(tx, outcome, null);
       }
     }
   }
@@ -396,17 +437,17 @@ final class LiveTransaction<S> {
   private void evictIfWaitingInLog() {
     if (isIdle() && timerAt.equals(dueInLog)) {
       if (timerDelay.compareTo(LONG_WAIT) >= 0) {
-        runtime.events().onHandover(tx);
+        events.onHandover(tx);
       }
       if (mailbox.shouldEvictFor(timerDelay)) {
-        evict();
+        evictIdle();
       }
     }
   }
 
   private void scheduleWakeUp(Instant at) {
     timerAt = at;
-    timerDelay = Duration.between(runtime.now(), at);
+    timerDelay = Duration.between(now(), at);
     evictIfWaitingInLog();
     if (!evicted) {
       timer = mailbox.wakeAfter(timerDelay, () -> submit(this::onTimer, () -> {}));
@@ -415,7 +456,7 @@ final class LiveTransaction<S> {
 
   private void onTimer() throws FencedException, SequenceConflictException, LogFullException {
     timer = null;
-    boolean unused = step(new Input.Tick(runtime.now()));
+    boolean unused = step(new Input.Tick(now()));
   }
 
   private void cancelTimer() {
@@ -425,13 +466,27 @@ final class LiveTransaction<S> {
     }
   }
 
+  /** Evicts a transaction that has ended or waits, and leaves its standing with its callers. */
+  private void evictIdle() {
+    isLeaving = true;
+    events.remember(tx, this::standing);
+    remove();
+  }
+
   /** Removes the transaction from memory, so that the next access loads it. Idempotent. */
   void evict() {
     if (!evicted) {
+      rememberDecision();
+      remove();
+    }
+  }
+
+  private void remove() {
+    if (!evicted) {
       evicted = true;
       cancelTimer();
-      runtime.live().remove(this);
-      runtime.ownership().onEvicted(this);
+      table.remove(this);
+      ownership.onEvicted(this);
     }
   }
 

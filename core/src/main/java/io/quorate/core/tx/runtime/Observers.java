@@ -1,6 +1,8 @@
 package io.quorate.core.tx.runtime;
 
+import io.quorate.core.internal.tx.HandoverObserver;
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.machine.TxEvent;
 import io.quorate.core.tx.machine.TxObserver;
 import java.util.ArrayList;
@@ -9,8 +11,6 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** All observers of a runtime. What they throw is logged and does not affect transactions. */
 final class Observers {
@@ -35,8 +35,20 @@ final class Observers {
     for (TxObserver observer : all) {
       try {
         observer.on(event);
-      } catch (RuntimeException | Error failed) {
-        logger().warn("observer failed event={}", event, failed);
+      } catch (Throwable failed) {
+        Loggers.runtime().warn("observer failed event={}", event, failed);
+      }
+    }
+  }
+
+  void onHandover(TxId tx) {
+    for (TxObserver observer : all) {
+      if (observer instanceof HandoverObserver interested) {
+        try {
+          interested.onHandover(tx);
+        } catch (Throwable failed) {
+          Loggers.runtime().warn("observer failed tx={}", tx, failed);
+        }
       }
     }
   }
@@ -82,16 +94,11 @@ final class Observers {
                     }));
   }
 
-  /** Looked up on demand, so that crash tests do not initialize the logging backend. */
-  private static Logger logger() {
-    return LoggerFactory.getLogger(TransactionRuntime.class);
-  }
-
   private static <T> @Nullable T asked(Supplier<T> question) {
     try {
       return question.get();
-    } catch (RuntimeException | Error failed) {
-      logger().warn("scope failed", failed);
+    } catch (Throwable failed) {
+      Loggers.runtime().warn("scope failed", failed);
       return null;
     }
   }

@@ -1,29 +1,17 @@
 package io.quorate.core.tx.runtime;
 
-import static java.util.Objects.requireNonNull;
-
-import io.quorate.core.internal.tx.SignalTarget;
 import io.quorate.core.tx.TxId;
-import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TxHead;
-import io.quorate.core.tx.machine.Decision;
-import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.machine.Resolution;
-import io.quorate.core.tx.machine.ResolutionRefusedException;
 import io.quorate.core.tx.machine.Standing;
-import io.quorate.core.tx.machine.TransactionProtocol;
-import io.quorate.core.tx.machine.UnreadableHistoryException;
 import io.quorate.core.tx.search.TransactionSearch;
 import io.quorate.core.tx.search.TxQuery;
 import io.quorate.core.tx.search.TxSummary;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,16 +22,12 @@ import org.jspecify.annotations.Nullable;
 public final class Operator {
 
   /** The maximum number of results per call. */
-  public static final int LIMIT_MAX = 10_000;
+  public static final int LIMIT_MAX = OperatorCommands.LIMIT_MAX;
 
-  private final Supplier<TransactionRuntime> runtime;
+  private final OperatorCommands commands;
 
-  Operator(TransactionRuntime runtime) {
-    this(() -> runtime);
-  }
-
-  Operator(Supplier<TransactionRuntime> runtime) {
-    this.runtime = runtime;
+  Operator(OperatorCommands commands) {
+    this.commands = commands;
   }
 
   /** Returns up to {@code limit} transactions that are waiting for an operator, ordered by ID. */
@@ -63,8 +47,7 @@ public final class Operator {
    * @param limit the page size; 1 to {@value #LIMIT_MAX}
    */
   public List<TxHead> list(Set<TxHead.Status> statuses, @Nullable TxId after, int limit) {
-    requireLimit(limit);
-    return runtime.get().log().list(requireNonNull(statuses, "statuses"), after, limit);
+    return commands.list(statuses, after, limit);
   }
 
   /** Returns one page of the log's matching transactions; see {@link TransactionSearch#find}. */
@@ -74,7 +57,7 @@ public final class Operator {
 
   /** Returns the search for this coordinator's log, which also counts transactions by status. */
   public TransactionSearch search() {
-    return TransactionSearch.of(runtime.get().log());
+    return commands.search();
   }
 
   /**
@@ -87,30 +70,12 @@ public final class Operator {
    * @param limit the page size; 1 to {@value #LIMIT_MAX}
    */
   public List<SetAsideTransaction> setAside(@Nullable TxId after, int limit) {
-    requireLimit(limit);
-    return runtime.get().quarantine().list(after, limit);
-  }
-
-  private static void requireLimit(int limit) {
-    if (limit < 1 || limit > LIMIT_MAX) {
-      throw new IllegalArgumentException("limit: " + limit + " (expected: 1.." + LIMIT_MAX + ")");
-    }
+    return commands.setAside(after, limit);
   }
 
   /** Returns the full details of a transaction, or empty if the ID is unknown or has expired. */
   public Optional<TransactionView> show(TxId tx) {
-    requireNonNull(tx, "tx");
-    String setAside = runtime.get().quarantineReason(tx);
-    return runtime.get().views().of(tx).map(view -> view.with(decisions(view.history()), setAside));
-  }
-
-  private List<Decision> decisions(List<LogRecord> history) {
-    try {
-      return runtime.get().views().reader(history).decisions(history);
-    } catch (UnreadableHistoryException unreadable) {
-      // The standing says that its records cannot be read; the decisions cannot be read either.
-      return List.of();
-    }
+    return commands.show(tx);
   }
 
   /**
@@ -127,9 +92,7 @@ public final class Operator {
    *     recorded; check with {@link #show} once the log is available
    */
   public Standing resolve(TxId tx, Resolution resolution) {
-    requireNonNull(tx, "tx");
-    requireNonNull(resolution, "resolution");
-    return answer(runtime.get().dispatch(tx, now -> new Input.Resolve(resolution, now)));
+    return commands.resolve(tx, resolution);
   }
 
   /**
@@ -140,10 +103,7 @@ public final class Operator {
    * @throws RuntimeException in the same cases as {@link #resolve}
    */
   public Standing takeAsDone(TxId tx, String branch, byte[] result, String by, String why) {
-    requireNonNull(result, "result");
-    Resolution resolution = new Resolution(branch, Resolution.Action.TAKE_AS_DONE, by, why);
-    TransactionProtocol<?> protocol = protocolOf(tx);
-    return answer(runtime.get().dispatch(tx, now -> protocol.withResult(resolution, result, now)));
+    return commands.takeAsDone(tx, branch, result, by, why);
   }
 
   /**
@@ -156,29 +116,7 @@ public final class Operator {
    * @throws RuntimeException in the same cases as {@link #resolve}
    */
   public Standing signal(TxId tx, String branch, byte[] value, String by, String why) {
-    requireNonNull(value, "value");
-    Resolution unused =
-        new Resolution(branch, Resolution.Action.RETRY, by, why); // Validates the texts.
-    TransactionProtocol<?> protocol = protocolOf(tx);
-    if (!(protocol instanceof SignalTarget<?> target)) {
-      throw new RequestRefusedException(
-          "transaction %s: %s (expected: a saga)".formatted(tx, protocol.id()));
-    }
-    target.signal(tx, branch, value, by, why);
-    return runtime.get().views().standing(tx, runtime.get().log().read(tx));
-  }
-
-  private TransactionProtocol<?> protocolOf(TxId tx) {
-    List<LogRecord> history = runtime.get().log().read(requireNonNull(tx, "tx"));
-    if (history.isEmpty()) {
-      throw new IllegalArgumentException("transaction " + tx + " is not known to this log");
-    }
-    try {
-      return runtime.get().views().reader(history);
-    } catch (UnreadableHistoryException unreadable) {
-      throw new IllegalStateException(
-          "transaction " + tx + " cannot be loaded: " + unreadable.getMessage(), unreadable);
-    }
+    return commands.signal(tx, branch, value, by, why);
   }
 
   /**
@@ -191,48 +129,7 @@ public final class Operator {
    */
   public int resolveAll(
       Predicate<ParkedBranch> filter, Resolution.Action action, String by, String why) {
-    requireNonNull(filter, "filter");
-    Resolution unused = new Resolution("", action, by, why); // Checks them.
-    int resolved = 0;
-    List<TxHead> page = parked(LIMIT_MAX);
-    while (!page.isEmpty()) {
-      for (TxHead head : page) {
-        for (ParkedBranch each : parkedBranches(head)) {
-          if (filter.test(each)
-              && fits(each.tx(), new Resolution(each.branch(), action, by, why))) {
-            resolved++;
-          }
-        }
-      }
-      page = list(Set.of(TxHead.Status.PARKED), page.getLast().tx(), LIMIT_MAX);
-    }
-    return resolved;
-  }
-
-  private List<ParkedBranch> parkedBranches(TxHead head) {
-    return runtime.get().views().of(head.tx()).stream()
-        .flatMap(
-            view ->
-                view.standing().branches().stream()
-                    .filter(branch -> branch.state() == Standing.State.PARKED)
-                    .map(
-                        branch ->
-                            new ParkedBranch(
-                                head.tx(),
-                                view.protocol(),
-                                branch.name(),
-                                branch.detail(),
-                                head.changedAt())))
-        .toList();
-  }
-
-  private boolean fits(TxId tx, Resolution resolution) {
-    try {
-      Standing unused = resolve(tx, resolution);
-      return true;
-    } catch (ResolutionRefusedException doesNotFit) {
-      return false;
-    }
+    return commands.resolveAll(filter, action, by, why);
   }
 
   /**
@@ -245,26 +142,6 @@ public final class Operator {
    * @throws RuntimeException in the same cases as {@link #resolve}
    */
   public Standing cancel(TxId tx, String by, String why) {
-    requireNonNull(tx, "tx");
-    String reason = requireText("why", why) + " (by " + requireText("by", by) + ")";
-    return answer(runtime.get().cancel(tx, reason));
-  }
-
-  private static String requireText(String field, String value) {
-    if (requireNonNull(value, field).isBlank()) {
-      throw new IllegalArgumentException(field + ": blank (expected: a name or reason, for audit)");
-    }
-    return value;
-  }
-
-  private static Standing answer(CompletableFuture<Standing> asked) {
-    try {
-      return asked.join();
-    } catch (CompletionException failed) {
-      if (failed.getCause() instanceof RuntimeException cause) {
-        throw cause;
-      }
-      throw failed;
-    }
+    return commands.cancel(tx, by, why);
   }
 }

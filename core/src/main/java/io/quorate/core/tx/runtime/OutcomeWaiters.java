@@ -4,7 +4,7 @@ import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.runtime.RuntimePort.Context;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,24 +12,32 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The callers that wait for the outcomes of transactions. Thread-safe. */
-final class OutcomeWaiters {
-  private final Map<TxId, Set<OutcomeFuture>> waiting = new ConcurrentHashMap<>();
-  private final RuntimePort port;
-  private volatile boolean stopped;
+/**
+ * The callers that wait for outcomes, and the last known standing of their transactions, which may
+ * have left memory or run in another process. Thread-safe.
+ */
+public final class OutcomeWaiters {
+  /** Changed only within an atomic operation of the map. */
+  private static final class Waiting {
+    final Set<OutcomeFuture> callers = LinkedHashSet.newLinkedHashSet(1);
+    volatile @Nullable Outcome<byte[]> lastKnown;
+  }
 
-  OutcomeWaiters(RuntimePort port) {
+  private final Map<TxId, Waiting> waiting = new ConcurrentHashMap<>();
+  private final RuntimePort port;
+
+  public OutcomeWaiters(RuntimePort port) {
     this.port = port;
   }
 
   /** Adds a caller until it receives an outcome or cancels its future. */
-  void add(TxId tx, OutcomeFuture caller) {
+  public void add(TxId tx, OutcomeFuture caller) {
     waiting.compute(
         tx,
         (id, known) -> {
-          Set<OutcomeFuture> all = known == null ? HashSet.newHashSet(1) : known;
-          all.add(caller);
-          return all;
+          Waiting entry = known == null ? new Waiting() : known;
+          entry.callers.add(caller);
+          return entry;
         });
     var unused =
         caller.whenComplete(
@@ -38,9 +46,27 @@ final class OutcomeWaiters {
                 remove(tx, caller);
               }
             });
-    if (stopped) {
-      completeAsUnknown(tx);
-    }
+  }
+
+  boolean hasCallers(TxId tx) {
+    return waiting.containsKey(tx);
+  }
+
+  /** Keeps the standing of an unfinished transaction for as long as it has callers. */
+  public void remember(Outcome.Pending<byte[]> pending) {
+    waiting.computeIfPresent(
+        pending.id(),
+        (id, entry) -> {
+          entry.lastKnown = pending;
+          return entry;
+        });
+  }
+
+  /** Returns the remembered standing, or else an undecided {@code Pending}. */
+  public Outcome<byte[]> lastKnown(TxId tx) {
+    Waiting entry = waiting.get(tx);
+    Outcome<byte[]> known = entry == null ? null : entry.lastKnown;
+    return known == null ? Views.unknown(tx) : known;
   }
 
   /**
@@ -48,40 +74,45 @@ final class OutcomeWaiters {
    *
    * @param starter the only one whose chained code inherits the present thread's thread-locals
    */
-  @SuppressWarnings("UndefinedEquals") // A future equals itself alone.
+  @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
   void complete(TxId tx, Outcome<byte[]> outcome, @Nullable OutcomeFuture starter) {
-    Set<OutcomeFuture> callers = waiting.remove(tx);
-    if (callers != null) {
-      for (OutcomeFuture caller : callers) {
+    Waiting entry = waiting.remove(tx);
+    if (entry != null) {
+      for (OutcomeFuture caller : entry.callers) {
         caller.deliver(
             outcome, port, caller.equals(starter) ? Context.INHERITED : Context.DETACHED);
       }
     }
   }
 
-  /** Completes all callers of this transaction with an undecided {@code Pending}. */
-  void completeAsUnknown(TxId tx) {
-    complete(tx, Views.unknown(tx), null);
+  /** Completes all callers of this transaction with its {@link #lastKnown} standing. */
+  public void release(TxId tx) {
+    complete(tx, lastKnown(tx), null);
+  }
+
+  /** Releases the callers of all transactions. */
+  public void releaseAll() {
+    List.copyOf(waiting.keySet()).forEach(this::release);
   }
 
   /** Returns the present callers of the transactions that match. */
-  Map<TxId, List<OutcomeFuture>> snapshot(Predicate<TxId> filter) {
+  public Map<TxId, List<OutcomeFuture>> snapshot(Predicate<TxId> filter) {
     Map<TxId, List<OutcomeFuture>> copy = new HashMap<>();
     for (TxId tx : waiting.keySet()) {
       waiting.computeIfPresent(
           tx,
-          (id, callers) -> {
+          (id, entry) -> {
             if (filter.test(id)) {
-              copy.put(id, List.copyOf(callers));
+              copy.put(id, List.copyOf(entry.callers));
             }
-            return callers;
+            return entry;
           });
     }
     return copy;
   }
 
   /** Completes callers from a {@link #snapshot}. */
-  void completeEach(Outcome<byte[]> outcome, List<OutcomeFuture> callers) {
+  public void completeEach(Outcome<byte[]> outcome, List<OutcomeFuture> callers) {
     for (OutcomeFuture caller : callers) {
       remove(outcome.id(), caller);
       caller.deliver(outcome, port, Context.DETACHED);
@@ -89,28 +120,19 @@ final class OutcomeWaiters {
   }
 
   /** Fails one caller with the reason why it gets no outcome. */
-  void fail(TxId tx, OutcomeFuture caller, Exception why) {
+  void fail(TxId tx, OutcomeFuture caller, Throwable why) {
     remove(tx, caller);
     port.execute(Context.DETACHED, () -> caller.completeExceptionally(why));
   }
 
   /** Removes a caller that waits no longer. */
-  @SuppressWarnings({
-    "UndefinedEquals",
-    "CollectionUndefinedEquality"
-  }) // A future equals itself alone.
+  @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
   void remove(TxId tx, OutcomeFuture caller) {
     waiting.computeIfPresent(
         tx,
-        (id, callers) -> {
-          callers.remove(caller);
-          return callers.isEmpty() ? null : callers;
+        (id, entry) -> {
+          entry.callers.remove(caller);
+          return entry.callers.isEmpty() ? null : entry;
         });
-  }
-
-  /** Reports an unknown outcome to all present and future callers. */
-  void stop() {
-    stopped = true;
-    List.copyOf(waiting.keySet()).forEach(this::completeAsUnknown);
   }
 }

@@ -2,19 +2,19 @@ package io.quorate.core.tx.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.concurrent.BackgroundLoop;
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.SharedLog;
-import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,56 +26,72 @@ import org.jspecify.annotations.Nullable;
 final class OutcomeWatcher {
   private static final int BATCH_MAX = 1_000;
 
-  private record Seen(int seq, Outcome<byte[]> pending) {}
+  /** The last sequence number that was read of each transaction. Used only by the loop. */
+  private final Map<TxId, Integer> seen = new HashMap<>();
 
+  private final BackgroundLoop loop;
   private final TransactionLog log;
   private final Views views;
   private final OutcomeWaiters waiters;
   private final Predicate<TxId> isLocal;
-  private final Map<TxId, Seen> seen = new ConcurrentHashMap<>();
-  private volatile boolean stopped;
+  private final Scheduler scheduler;
+  private final Duration interval;
 
-  OutcomeWatcher(TransactionLog log, Views views, OutcomeWaiters waiters, Predicate<TxId> isLocal) {
+  OutcomeWatcher(
+      TransactionLog log,
+      Views views,
+      OutcomeWaiters waiters,
+      Predicate<TxId> isLocal,
+      Scheduler scheduler,
+      Duration interval) {
     this.log = log;
     this.views = views;
     this.waiters = waiters;
     this.isLocal = isLocal;
+    this.scheduler = scheduler;
+    this.interval = interval;
+    loop =
+        new BackgroundLoop(
+            "quorate-outcomes",
+            interval,
+            this::runOnce,
+            (failure, isFirst) -> Loggers.runtime().warn("outcomes not polled", failure));
   }
 
-  void start(Duration interval) {
-    Thread.ofVirtual().name("quorate-outcomes").start(() -> run(interval.toNanos()));
+  void start() {
+    scheduler.start(loop, interval);
   }
 
-  /** Completes the waiting callers with the last polled state. */
-  void stop() {
-    stopped = true;
-    waiters
-        .snapshot(isLocal.negate())
-        .forEach((tx, callers) -> waiters.completeEach(pending(tx), callers));
-  }
-
-  /** Returns the last polled state of a transaction that callers are waiting for. */
-  Outcome<byte[]> pending(TxId tx) {
-    Seen last = seen.get(tx);
-    return last == null ? Views.unknown(tx) : last.pending();
-  }
-
-  private void run(long intervalNanos) {
-    while (!stopped) {
-      long startNanos = Ticker.system().nanos();
-      // Later callers wait for the next round: their start may not have been validated yet.
-      Map<TxId, List<OutcomeFuture>> callers = waiters.snapshot(isLocal.negate());
-      seen.keySet().retainAll(callers.keySet());
-      List<TxId> all = List.copyOf(callers.keySet());
-      for (int from = 0; from < all.size() && !stopped; from += BATCH_MAX) {
-        poll(all.subList(from, Math.min(all.size(), from + BATCH_MAX)))
-            .forEach(
-                outcome ->
-                    waiters.completeEach(outcome, requireNonNull(callers.get(outcome.id()))));
-      }
-      // However many callers wait, polling takes at most half of the time.
-      LockSupport.parkNanos(Math.max(intervalNanos, Ticker.system().nanos() - startNanos));
+  /** Returns a future for the outcome of a transaction that another process runs. */
+  OutcomeFuture watch(Outcome.Pending<byte[]> known) {
+    OutcomeFuture caller = new OutcomeFuture();
+    waiters.add(known.id(), caller);
+    waiters.remember(known);
+    if (loop.isClosed()) {
+      waiters.release(known.id());
     }
+    return caller;
+  }
+
+  /** Stops polling, and completes the waiting callers with the last known standing. */
+  void close() {
+    loop.close();
+    waiters.releaseAll();
+  }
+
+  private Duration runOnce() {
+    long startNanos = scheduler.ticker().nanos();
+    // Later callers wait for the next round: their start may not have been validated yet.
+    Map<TxId, List<OutcomeFuture>> callers = waiters.snapshot(isLocal.negate());
+    seen.keySet().retainAll(callers.keySet());
+    List<TxId> all = List.copyOf(callers.keySet());
+    for (int from = 0; from < all.size() && !loop.isClosed(); from += BATCH_MAX) {
+      poll(all.subList(from, Math.min(all.size(), from + BATCH_MAX)))
+          .forEach(
+              outcome -> waiters.completeEach(outcome, requireNonNull(callers.get(outcome.id()))));
+    }
+    // However many callers wait, polling takes at most half of the time.
+    return Duration.ofNanos(Math.max(interval.toNanos(), scheduler.ticker().nanos() - startNanos));
   }
 
   /** Returns the outcomes that end a wait. */
@@ -83,30 +99,31 @@ final class OutcomeWatcher {
     Map<TxId, Integer> sequences;
     try {
       sequences = lastSequences(batch);
-    } catch (RuntimeException | Error unavailable) {
-      return batch.stream().map(this::pending).toList();
+    } catch (Throwable unavailable) {
+      return batch.stream().map(waiters::lastKnown).toList();
     }
     return batch.stream().flatMap(tx -> read(tx, sequences.get(tx)).stream()).toList();
   }
 
   private Optional<Outcome<byte[]>> read(TxId tx, @Nullable Integer seq) {
-    Seen last = seen.get(tx);
     if (seq == null) {
-      return Optional.of(pending(tx));
+      return Optional.of(Views.unknown(tx));
     }
-    if (last != null && last.seq() == seq) {
+    if (seq.equals(seen.get(tx))) {
       return Optional.empty();
     }
     try {
       List<LogRecord> history = log.read(tx);
       Outcome<byte[]> outcome = views.standing(tx, history).outcome();
-      if (outcome instanceof Outcome.Pending && history.getLast().kind() != LogRecord.Kind.END) {
-        seen.put(tx, new Seen(seq, outcome));
+      if (outcome instanceof Outcome.Pending<byte[]> pending
+          && history.getLast().kind() != LogRecord.Kind.END) {
+        seen.put(tx, seq);
+        waiters.remember(pending);
         return Optional.empty();
       }
       return Optional.of(outcome);
-    } catch (RuntimeException | Error unreadable) {
-      return Optional.of(pending(tx));
+    } catch (Throwable unreadable) {
+      return Optional.of(waiters.lastKnown(tx));
     }
   }
 

@@ -9,7 +9,12 @@ import io.quorate.core.tx.TxId;
 public final class OverloadedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  OverloadedException(TxId tx, int liveMax) {
+  /**
+   * For the coordinators' own use.
+   *
+   * @hidden
+   */
+  public OverloadedException(TxId tx, int liveMax) {
     super(
         "transaction %s was not begun: %d are in flight (liveMax); try again later"
             .formatted(tx, liveMax),

@@ -1,7 +1,6 @@
 package io.quorate.core.tx.runtime;
 
 import io.quorate.core.tx.Epoch;
-import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.ProtocolId;
@@ -12,13 +11,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which transactions a runtime drives, and under which epoch. {@link RecoveryLoop}
- * implements it for a process that owns the whole log, and {@link ClaimLoop} for an equal replica.
- * Implementations are thread-safe.
+ * Decides which transactions an engine runs, and under which epoch. The {@code ownership} package
+ * implements it for a process that holds the whole log, and for an equal replica. Implementations
+ * are thread-safe.
  */
-interface Ownership {
+public interface Ownership {
   /** Starts looking for due transactions in the background. */
   void start();
 
@@ -40,15 +40,8 @@ interface Ownership {
   /** Returns whether another kind of coordinator is responsible for this protocol. */
   boolean isOfAnotherKind(ProtocolId id);
 
-  /** Returns whether other processes, possibly with other definitions, run transactions too. */
-  default boolean hasPeers() {
-    return false;
-  }
-
-  /** Returns what is known, without reading the log, of a transaction that is not in memory. */
-  default Outcome<byte[]> pending(TxId tx) {
-    return Views.unknown(tx);
-  }
+  /** Returns why this process skips a transaction, or {@code null} if it does not. */
+  @Nullable String quarantineReason(TxId tx);
 
   /** Sends a request to the transaction's owner, or returns false if {@link #load} applies. */
   default boolean forward(

@@ -3,13 +3,14 @@ package io.quorate.core.tx.runtime;
 import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The protocols of one runtime. Immutable. */
+/** The protocols of one coordinator. Immutable. */
 final class Protocols {
   private final Map<ProtocolId, TransactionProtocol<?>> byId = new LinkedHashMap<>();
   private final Set<String> families = new TreeSet<>();
@@ -41,14 +42,9 @@ final class Protocols {
     return families;
   }
 
-  /** These, and those of the other runtimes on the log. */
-  Collection<TransactionProtocol<?>> with(SharedEpoch shared) {
-    Map<ProtocolId, TransactionProtocol<?>> all = new LinkedHashMap<>();
-    shared.members().stream()
-        .filter(member -> !member.isStopped())
-        .forEach(member -> all.putAll(member.protocols().byId));
-    all.putAll(byId);
-    return all.values();
+  /** Returns the protocols in the order of their registration. */
+  public Collection<TransactionProtocol<?>> all() {
+    return Collections.unmodifiableCollection(byId.values());
   }
 
   @Override

@@ -1,9 +1,12 @@
 package io.quorate.core.tx.runtime;
 
+import io.quorate.core.internal.concurrent.BackgroundLoop;
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.ProtocolId;
 import java.time.Duration;
@@ -12,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,71 +30,93 @@ import org.slf4j.Logger;
  * or {@link #stop} ends the loop.
  */
 final class RecoveryLoop implements Ownership {
+  private static final int PAGE_SIZE = 10_000;
 
-  private final TransactionRuntime runtime;
+  private final TransactionLog log;
+  private final RuntimeConfig config;
+  private final Scheduler scheduler;
+  private final HealthReporter health;
+  private final Engine engine;
+  private final RuntimePort port;
+  private final SharedEpoch shared;
+  private final Epoch epoch;
+  private final Quarantine quarantine;
   private final RecoverySlots slots;
-  private final Semaphore nudges = new Semaphore(0);
+  private final Semaphore evictions = new Semaphore(0);
   private final Set<TxId> retries = ConcurrentHashMap.newKeySet();
   private final TransactionLoader loader;
   private final Logger logger;
-  private final InFlightCounter polling = new InFlightCounter();
-  private volatile boolean stopped;
+  private final BackgroundLoop loop;
   private volatile boolean awaitsCapacity;
 
   /**
-   * Whether to look for the transactions of a closed runtime of this epoch, which the log does not
+   * Whether to look for the transactions of a closed engine of this epoch, which the log does not
    * report as due.
    */
   private volatile boolean adopts;
 
-  RecoveryLoop(TransactionRuntime runtime) {
-    this.runtime = runtime;
-    this.slots = new RecoverySlots(runtime, () -> {});
-    this.loader = new TransactionLoader(runtime);
-    this.logger = runtime.port().logger(RecoveryLoop.class);
+  RecoveryLoop(Tenure.Setup setup, Engine engine, RuntimePort port, SharedEpoch shared) {
+    this.engine = engine;
+    this.port = port;
+    this.shared = shared;
+    log = setup.log();
+    config = setup.config();
+    scheduler = setup.scheduler();
+    health = setup.health();
+    epoch = engine.epoch();
+    quarantine = engine.quarantine();
+    slots = new RecoverySlots(port, config.recoveriesMax(), () -> {});
+    loader = new TransactionLoader(log, engine, shared);
+    logger = Loggers.recovery(port);
+    loop =
+        new BackgroundLoop(
+            "quorate-recovery-" + epoch.number(),
+            config.pollInterval(),
+            this::runOnce,
+            this::onFailure);
+    adopts = shared.hasServed(setup.protocols().families());
   }
 
   @Override
   public void start() {
-    for (TransactionRuntime other : runtime.shared().members()) {
+    for (Engine other : shared.members()) {
       for (SetAsideTransaction skipped : other.quarantine().list(null, Integer.MAX_VALUE)) {
         other.ownership().retryLater(skipped.tx());
       }
     }
-    if (runtime.isEpochReused()) {
-      adopts = true;
+    if (adopts) {
       // LAZY first records become visible later.
-      runtime.port().after(runtime.config().lease(), () -> adopts = true);
+      port.after(config.lease(), () -> adopts = true);
     }
-    polling.begin();
-    Thread.ofVirtual().name("quorate-recovery-" + runtime.epoch().number()).start(this::run);
+    scheduler.start(loop, Duration.ZERO);
   }
 
   @Override
   public void nudge() {
-    nudges.release();
+    loop.nudge();
   }
 
   @Override
   public void onEvicted(LiveTransaction<?> transaction) {
     if (awaitsCapacity) {
-      nudge();
+      evictions.release();
     }
   }
 
   /** Waits until another transaction fits into memory; returns false once stopped. */
   private boolean awaitCapacity() {
     awaitsCapacity = true;
-    while (!stopped && runtime.live().size() >= runtime.config().liveMax()) {
-      awaitNudge();
+    while (!loop.isClosed() && engine.freeCapacity() <= 0) {
+      evictions.acquireUninterruptibly();
+      evictions.drainPermits();
     }
     awaitsCapacity = false;
-    return !stopped;
+    return !loop.isClosed();
   }
 
   @Override
   public Epoch epochForNew() {
-    return runtime.epoch();
+    return epoch;
   }
 
   @Override
@@ -111,77 +135,47 @@ final class RecoveryLoop implements Ownership {
   }
 
   @Override
-  public boolean isFenced(long epoch) {
-    return epoch < runtime.epoch().number();
+  public boolean isFenced(long number) {
+    return number < epoch.number();
   }
 
   @Override
   public boolean isOfAnotherKind(ProtocolId id) {
-    return !runtime.shared().of(id.family()).orElse(runtime).equals(runtime);
+    return !shared.of(id.family()).orElse(engine).equals(engine);
+  }
+
+  @Override
+  public @Nullable String quarantineReason(TxId tx) {
+    return shared.quarantineReason(tx);
   }
 
   @Override
   public void stop() {
-    stopped = true;
-    nudge();
+    loop.close();
+    evictions.release();
   }
 
   @Override
   public void awaitStopped(Duration timeout) {
-    polling.awaitNone(timeout);
+    scheduler.awaitStopped(loop, timeout);
   }
 
-  private void run() {
+  private Duration runOnce() {
     try {
-      loop();
-    } finally {
-      polling.end();
+      boolean hasBacklog = poll();
+      if (health.onSuccess(HealthReporter.Part.RECOVERY)) {
+        quarantine.onLogAvailable();
+      }
+      return hasBacklog ? Duration.ZERO : config.pollInterval();
+    } catch (FencedException fenced) {
+      engine.lifecycle().fenced(fenced);
+      return config.pollInterval();
     }
   }
 
-  private void loop() {
-    while (!stopped) {
-      boolean more = false;
-      try {
-        more = poll();
-        if (runtime.health().works(Health.Part.RECOVERY)) {
-          runtime.quarantine().onLogAvailable();
-        }
-      } catch (FencedException fenced) {
-        runtime.fenced(fenced);
-        return;
-      } catch (Throwable failed) { // an Error too: recovery must go on
-        more = false;
-        report(failed);
-      }
-      if (!more) {
-        awaitNudge();
-      }
-    }
-  }
-
-  private void report(Throwable failed) {
-    if (stopped) {
-      return;
-    }
-    try {
-      runtime.health().failed(Health.Part.RECOVERY, failed);
-      logger.debug("recovery poll failed", failed);
-    } catch (Throwable unreported) {
-      // Out of memory, most likely: the next poll logs the same, once there is memory to do so.
-      nudges.drainPermits();
-    }
-  }
-
-  private void awaitNudge() {
-    try {
-      if (nudges.tryAcquire(runtime.config().pollInterval().toNanos(), TimeUnit.NANOSECONDS)) {
-        nudges.drainPermits();
-      }
-    } catch (InterruptedException notByUs) {
-      // Only the flag stops the loop: a stray interrupt must not.
-      nudges.drainPermits();
-    }
+  private void onFailure(Throwable failure, boolean isFirst) {
+    health.onFailure(HealthReporter.Part.RECOVERY, failure);
+    logger.debug("recovery poll failed", failure);
   }
 
   /** Resumes the transactions that are due; returns whether another poll would find more. */
@@ -190,19 +184,19 @@ final class RecoveryLoop implements Ownership {
       adopt();
       adopts = false;
     }
-    for (TxId tx : Set.copyOf(retries)) {
+    for (TxId tx : List.copyOf(retries)) {
       if (!awaitCapacity()) {
         return false;
       }
       retryIfScheduled(tx);
     }
-    int limit = runtime.config().recoveriesMax() * 4;
+    int limit = config.recoveriesMax() * 4;
     int limitMax = limit;
-    for (TransactionRuntime member : runtime.shared().members()) {
+    for (Engine member : shared.members()) {
       limitMax += member.quarantine().sizeMax() + retriesOf(member).size() + member.live().size();
     }
     for (; ; ) {
-      List<TxHead> due = runtime.log().due(runtime.epoch(), limit);
+      List<TxHead> due = log.due(epoch, limit);
       int resumed = resumeAll(due);
       boolean more = due.size() == limit;
       if (resumed > 0 || !more || limit >= limitMax) {
@@ -215,15 +209,15 @@ final class RecoveryLoop implements Ownership {
 
   private void adopt() throws FencedException {
     Set<TxHead.Status> open = Set.of(TxHead.Status.OPEN);
-    List<TxHead> page = runtime.log().list(open, null, Operator.LIMIT_MAX);
+    List<TxHead> page = log.list(open, null, PAGE_SIZE);
     while (!page.isEmpty()) {
       int unused = resumeAll(page.stream().filter(head -> head.due() == null).toList());
-      page = runtime.log().list(open, page.getLast().tx(), Operator.LIMIT_MAX);
+      page = log.list(open, page.getLast().tx(), PAGE_SIZE);
     }
   }
 
   private boolean isKnown(TxId tx) {
-    return runtime.shared().members().stream()
+    return shared.members().stream()
         .anyMatch(
             member ->
                 member.live().contains(tx)
@@ -231,8 +225,8 @@ final class RecoveryLoop implements Ownership {
                     || retriesOf(member).contains(tx));
   }
 
-  private static Set<TxId> retriesOf(TransactionRuntime member) {
-    return member.ownership() instanceof RecoveryLoop loop ? loop.retries : Set.of();
+  private static Set<TxId> retriesOf(Engine member) {
+    return member.ownership() instanceof RecoveryLoop other ? other.retries : Set.of();
   }
 
   /** Resumes a transaction if {@link #retryLater} was called for it. */
@@ -245,7 +239,7 @@ final class RecoveryLoop implements Ownership {
   private int resumeAll(List<TxHead> due) throws FencedException {
     int resumed = 0;
     for (TxHead head : due) {
-      if (stopped) {
+      if (loop.isClosed()) {
         return 0;
       }
       if (!isKnown(head.tx()) && awaitCapacity()) {
@@ -264,14 +258,14 @@ final class RecoveryLoop implements Ownership {
       loader.loadDue(tx, head, release);
       handed = true;
     } catch (LogUnavailableException unavailable) {
-      if (runtime.quarantine().put(tx, unavailable.toString(), true)) {
+      if (quarantine.put(tx, unavailable.toString(), true)) {
         logger.warn("transaction not read tx={} cause={}", tx, unavailable.toString());
       }
       // Either this transaction or the log has failed: if the next query for due transactions fails
       // too, it is the log, and the poll ends.
-      var unused = runtime.log().due(runtime.epoch(), 1);
-    } catch (RuntimeException | Error broken) {
-      runtime.events().onFailure(tx, broken);
+      var unused = log.due(epoch, 1);
+    } catch (Throwable broken) {
+      engine.events().onFailure(tx, broken);
     } finally {
       if (!handed) {
         release.run();

@@ -14,9 +14,9 @@ final class RecoverySlots {
   private final Semaphore slots;
   private final Runnable onFreed;
 
-  RecoverySlots(TransactionRuntime runtime, Runnable onFreed) {
-    this.port = runtime.port();
-    this.slots = new Semaphore(runtime.config().recoveriesMax());
+  RecoverySlots(RuntimePort port, int size, Runnable onFreed) {
+    this.port = port;
+    this.slots = new Semaphore(size);
     this.onFreed = onFreed;
   }
 

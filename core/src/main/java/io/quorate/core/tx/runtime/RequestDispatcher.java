@@ -16,10 +16,16 @@ import java.util.function.Function;
  * job that processes it, or by the code that finds that the transaction has left memory.
  */
 final class RequestDispatcher {
-  private final TransactionRuntime runtime;
+  private final LiveTable live;
+  private final Views views;
+  private final Ownership ownership;
+  private final Lifecycle lifecycle;
 
-  RequestDispatcher(TransactionRuntime runtime) {
-    this.runtime = runtime;
+  RequestDispatcher(LiveTable live, Views views, Ownership ownership, Lifecycle lifecycle) {
+    this.live = live;
+    this.views = views;
+    this.ownership = ownership;
+    this.lifecycle = lifecycle;
   }
 
   /**
@@ -30,7 +36,7 @@ final class RequestDispatcher {
    * @throws CoordinatorStoppedException when this coordinator does not work any more
    */
   CompletableFuture<Standing> dispatch(TxId tx, Function<Instant, Input> input) {
-    runtime.requireRunning();
+    lifecycle.requireRunning();
     CompletableFuture<Standing> result = new CompletableFuture<>();
     deliver(tx, input, result);
     return result;
@@ -38,12 +44,12 @@ final class RequestDispatcher {
 
   private void deliver(
       TxId tx, Function<Instant, Input> input, CompletableFuture<Standing> result) {
-    runtime.requireRunning();
-    LiveTransaction<?> target = runtime.live().get(tx);
+    lifecycle.requireRunning();
+    LiveTransaction<?> target = live.get(tx);
     if (target != null) {
       deliver(target, input, result);
-    } else if (!runtime.ownership().forward(tx, input, result)
-        && !runtime.ownership().load(tx, loaded -> deliver(loaded, input, result))) {
+    } else if (!ownership.forward(tx, input, result)
+        && !ownership.load(tx, loaded -> deliver(loaded, input, result))) {
       result.completeExceptionally(loadFailure(tx));
     }
   }
@@ -67,21 +73,26 @@ final class RequestDispatcher {
   private void redeliver(
       TxId tx, Function<Instant, Input> input, CompletableFuture<Standing> result) {
     try {
-      Optional<TransactionView> view = runtime.views().of(tx);
-      if (view.isPresent() && view.get().isEnded()) {
+      Optional<TransactionView> view = views.of(tx);
+      if (view.isPresent() && view.get().isEnded() && !canBeRefused(input.apply(Instant.EPOCH))) {
         result.complete(view.get().standing());
-      } else if (runtime.quarantineReason(tx) != null) {
+      } else if (ownership.quarantineReason(tx) != null) {
         result.completeExceptionally(loadFailure(tx));
       } else {
         deliver(tx, input, result);
       }
-    } catch (RuntimeException failed) {
+    } catch (Throwable failed) {
       result.completeExceptionally(failed);
     }
   }
 
-  RuntimeException loadFailure(TxId tx) {
-    String why = runtime.quarantineReason(tx);
+  /** Only the protocol can judge these inputs, even after the transaction has ended. */
+  private static boolean canBeRefused(Input input) {
+    return input instanceof Input.Resolve || input instanceof Input.Request;
+  }
+
+  private RuntimeException loadFailure(TxId tx) {
+    String why = ownership.quarantineReason(tx);
     return why == null
         ? new IllegalArgumentException("transaction " + tx + " is not known to this log")
         : new IllegalStateException("transaction " + tx + " cannot be loaded: " + why);

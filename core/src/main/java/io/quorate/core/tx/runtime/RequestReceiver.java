@@ -9,12 +9,14 @@ import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.SequenceConflictException;
+import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.Decision;
 import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.ResolutionRefusedException;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,13 +28,15 @@ import org.jspecify.annotations.Nullable;
  * until it has a response, possibly to the next owner. Used by the claim loop.
  */
 final class RequestReceiver {
-  private final TransactionRuntime runtime;
+  private final TransactionLog log;
+  private final Runnable onResponse;
   private final Membership membership;
   private final Set<MessageId> inProgress = ConcurrentHashMap.newKeySet();
   private final Map<MessageId, byte[]> responses = new ConcurrentHashMap<>();
 
-  RequestReceiver(TransactionRuntime runtime, Membership membership) {
-    this.runtime = runtime;
+  RequestReceiver(TransactionLog log, Membership membership, Runnable onResponse) {
+    this.log = log;
+    this.onResponse = onResponse;
     this.membership = membership;
   }
 
@@ -62,7 +66,7 @@ final class RequestReceiver {
       throws FencedException, SequenceConflictException, LogFullException {
     boolean mayBeRepeated = false;
     try {
-      InboxCodec.Request request = InboxCodec.decode(message.body(), runtime.now());
+      InboxCodec.Request request = InboxCodec.decode(message.body(), log.now());
       Input input = request.input();
       List<Resolution> since =
           input instanceof Input.Cancel ? List.of() : resolutionsSince(request.seq(), target);
@@ -76,9 +80,13 @@ final class RequestReceiver {
       String doubt =
           "transaction " + target.tx() + " was resolved meanwhile, possibly by this request";
       respond(message.id(), mayBeRepeated ? new IndeterminateException(doubt, refused) : refused);
-    } catch (LogUnavailableException | IndeterminateException unavailable) {
-      throw unavailable;
-    } catch (UnreadableHistoryException | RuntimeException failed) {
+    } catch (LogUnavailableException
+        | IndeterminateException
+        | FencedException
+        | SequenceConflictException
+        | LogFullException deliveredAgain) {
+      throw deliveredAgain;
+    } catch (Throwable failed) {
       RuntimeException failure = RequestDispatcher.requestFailure(target.tx(), failed);
       respond(message.id(), failure);
       throw failure;
@@ -87,7 +95,7 @@ final class RequestReceiver {
 
   private List<Resolution> resolutionsSince(int seq, LiveTransaction<?> target)
       throws UnreadableHistoryException {
-    List<LogRecord> history = runtime.log().read(target.tx());
+    List<LogRecord> history = log.read(target.tx());
     if (history.size() <= seq + 1) {
       return List.of();
     }
@@ -100,7 +108,7 @@ final class RequestReceiver {
 
   private void respond(MessageId id, @Nullable RuntimeException failure) {
     responses.put(id, InboxCodec.encodeResponse(failure));
-    runtime.nudge();
+    onResponse.run();
   }
 
   /** Stores the responses, after the records that they report. */
@@ -108,7 +116,7 @@ final class RequestReceiver {
     if (responses.isEmpty()) {
       return;
     }
-    Map<MessageId, byte[]> ready = Map.copyOf(responses);
+    Map<MessageId, byte[]> ready = new LinkedHashMap<>(responses);
     membership.flush();
     ready.forEach(
         (id, response) -> {

@@ -4,6 +4,7 @@ import io.quorate.core.internal.tx.Membership;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.IndeterminateException;
+import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.Standing;
@@ -25,7 +26,11 @@ import java.util.function.Function;
 final class RequestSender {
   private record Outgoing(TxId tx, byte[] body, CompletableFuture<Standing> result) {}
 
-  private final TransactionRuntime runtime;
+  private final TransactionLog log;
+  private final RuntimeConfig config;
+  private final Views views;
+  private final Lifecycle lifecycle;
+  private final RuntimePort port;
   private final Membership membership;
   private final Duration timeout;
   private final AtomicLong lastId = new AtomicLong();
@@ -33,16 +38,26 @@ final class RequestSender {
   private final Queue<Long> unsent = new ConcurrentLinkedQueue<>();
   private final Set<Long> finished = ConcurrentHashMap.newKeySet();
 
-  RequestSender(TransactionRuntime runtime, Membership membership) {
-    this.runtime = runtime;
+  RequestSender(
+      TransactionLog log,
+      RuntimeConfig config,
+      Views views,
+      Lifecycle lifecycle,
+      RuntimePort port,
+      Membership membership) {
+    this.log = log;
+    this.config = config;
+    this.views = views;
+    this.lifecycle = lifecycle;
+    this.port = port;
     this.membership = membership;
     // Long enough for an owner that drains, or that dies and is replaced.
-    timeout = runtime.config().lease().multipliedBy(3).plus(runtime.config().closeWait());
+    timeout = config.lease().multipliedBy(3).plus(config.closeWait());
   }
 
   void add(TxHead head, Input input, CompletableFuture<Standing> result) {
-    if (open.size() >= runtime.config().liveMax()) {
-      throw new OverloadedException(head.tx(), runtime.config().liveMax());
+    if (open.size() >= config.liveMax()) {
+      throw new OverloadedException(head.tx(), config.liveMax());
     }
     long id = lastId.incrementAndGet();
     open.put(
@@ -51,17 +66,15 @@ final class RequestSender {
             head.tx(), InboxCodec.encode(new InboxCodec.Request(head.seq(), input)), result));
     unsent.add(id);
     Timers.Timer timer =
-        runtime
-            .port()
-            .after(
-                timeout,
-                () ->
-                    abandon(
-                        id,
-                        new TimeoutException(
-                            "no response within "
-                                + timeout
-                                + " (expected: a running replica that can load it)")));
+        port.after(
+            timeout,
+            () ->
+                abandon(
+                    id,
+                    new TimeoutException(
+                        "no response within "
+                            + timeout
+                            + " (expected: a running replica that can load it)")));
     var unused = result.whenComplete((standing, failure) -> timer.cancel());
     abandonAllIfStopped();
   }
@@ -88,12 +101,12 @@ final class RequestSender {
         id,
         tx -> {
           InboxCodec.requireApplied(response);
-          return runtime.views().standing(tx, runtime.log().read(tx));
+          return views.standing(tx, log.read(tx));
         });
   }
 
   void abandonAllIfStopped() {
-    CoordinatorStoppedException stopped = runtime.stopCause();
+    CoordinatorStoppedException stopped = lifecycle.stopCause();
     if (stopped != null) {
       open.keySet().forEach(id -> abandon(id, stopped));
     }
@@ -114,17 +127,15 @@ final class RequestSender {
     finished.add(id);
     Outgoing request = open.remove(id);
     if (request != null) {
-      runtime
-          .port()
-          .execute(
-              RuntimePort.Context.DETACHED,
-              () -> {
-                try {
-                  request.result().complete(standing.apply(request.tx()));
-                } catch (RuntimeException failure) {
-                  request.result().completeExceptionally(failure);
-                }
-              });
+      port.execute(
+          RuntimePort.Context.DETACHED,
+          () -> {
+            try {
+              request.result().complete(standing.apply(request.tx()));
+            } catch (Throwable failure) {
+              request.result().completeExceptionally(failure);
+            }
+          });
     }
   }
 }

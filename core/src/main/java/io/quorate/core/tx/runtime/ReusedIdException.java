@@ -6,7 +6,12 @@ import io.quorate.core.tx.TxId;
 public final class ReusedIdException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
-  ReusedIdException(TxId tx, String what) {
+  /**
+   * For the coordinators' own use.
+   *
+   * @hidden
+   */
+  public ReusedIdException(TxId tx, String what) {
     super(
         "transaction %s exists with %s (expected: a new id, or the same definition and input)"
             .formatted(tx, what));

@@ -175,10 +175,6 @@ public record RuntimeConfig(
     return with(copy -> copy.listeners = more);
   }
 
-  RuntimeConfig withOnlyListener(CoordinatorListener listener) {
-    return with(copy -> copy.listeners = List.of(listener));
-  }
-
   private RuntimeConfig with(Consumer<Builder> change) {
     Builder copy = new Builder(this);
     change.accept(copy);

@@ -28,7 +28,7 @@ public sealed interface RuntimeHandle extends AutoCloseable
   /** Runs transactions whenever this instance holds the log alone. Returns immediately. */
   static RuntimeHandle join(
       JoinableLog log, List<? extends TransactionProtocol<?>> protocols, RuntimeConfig config) {
-    return new ReopeningRuntime(log, protocols, config, null);
+    return new ReopeningRuntime(CoordinatorHost.join(log, protocols, config), false);
   }
 
   /** Runs transactions as an equal replica. Returns after the first attempt to join the group. */
@@ -47,8 +47,7 @@ public sealed interface RuntimeHandle extends AutoCloseable
       List<? extends TransactionProtocol<?>> protocols,
       RuntimeConfig config,
       Predicate<TxId> isPinned) {
-    return new ReopeningRuntime(
-        log, protocols, config, new ReplicaOpener(log, protocols, config, isPinned));
+    return new ReopeningRuntime(CoordinatorHost.share(log, protocols, config, isPinned), true);
   }
 
   /** Returns the runtime if it accepts work. */
@@ -88,10 +87,10 @@ public sealed interface RuntimeHandle extends AutoCloseable
 
   /** Returns whether it is certain that the coordinator with this epoch can never write again. */
   default boolean isFenced(long epoch) {
-    return get().ownership().isFenced(epoch);
+    return get().engine().ownership().isFenced(epoch);
   }
 
-  /** Returns the operator API. That of a replica stays valid when the runtime is replaced. */
+  /** Returns the operator API, which stays valid when the runtime is replaced. */
   default Operator operator() {
     return get().operator();
   }

@@ -1,13 +1,18 @@
 package io.quorate.core.tx.runtime;
 
 import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.machine.TransactionProtocol;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,9 +20,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An epoch, and the runtimes of this JVM that write under it: one for each family of protocols. The
+ * An epoch, and the engines of this JVM that write under it: one for each family of protocols. The
  * last one that leaves releases the log. Thread-safe.
  */
 final class SharedEpoch {
@@ -32,7 +38,7 @@ final class SharedEpoch {
   private final TransactionLog storage;
   private final String owner;
   private final ReentrantLock joining = new ReentrantLock();
-  private final List<TransactionRuntime> members = new CopyOnWriteArrayList<>();
+  private final List<Engine> members = new CopyOnWriteArrayList<>();
 
   /** The families that have written under the epoch. */
   private final Set<String> families = new HashSet<>();
@@ -50,51 +56,57 @@ final class SharedEpoch {
   }
 
   /**
-   * Adds a runtime to the coordinators that are open on a log, or tries once to acquire the log.
+   * Adds an engine to the coordinators that are open on a log, or tries once to acquire the log.
    *
-   * @param wanted the families of its protocols
    * @throws IllegalStateException when a coordinator of this JVM would be stopped by accident
    */
-  static TransactionRuntime join(
-      TransactionLog log,
-      Set<String> wanted,
-      RuntimeConfig config,
-      Function<SharedEpoch, TransactionRuntime> make)
+  static Tenure join(Tenure.Setup setup, Function<SharedEpoch, Tenure> make)
       throws EpochHeldException {
+    TransactionLog log = setup.log();
+    RuntimeConfig config = setup.config();
     while (true) {
       SharedEpoch shared = use(log.unwrapped(), config);
-      TransactionRuntime runtime = null;
+      Tenure tenure = null;
       shared.joining.lock();
       try {
-        if (shared.admits(log, wanted, config)) {
-          runtime = make.apply(shared);
-          shared.families.addAll(wanted);
-          shared.members.add(runtime);
-          return runtime;
+        if (shared.admits(log, setup.protocols().families(), config)) {
+          tenure = make.apply(shared);
+          return tenure;
         }
         shared.isOver = true;
       } finally {
         shared.joining.unlock();
-        if (runtime == null) {
-          shared.unuse(log);
+        if (tenure == null) {
+          shared.unuse(setup);
         }
       }
     }
   }
 
-  /** Creates the only runtime of an epoch that the caller has acquired. */
-  static TransactionRuntime standalone(
-      TransactionLog log,
-      Epoch epoch,
-      Duration lease,
-      Function<SharedEpoch, TransactionRuntime> make) {
-    SharedEpoch shared = new SharedEpoch(log, epoch.owner());
+  /** Wraps an epoch that the caller has acquired, and that no other coordinator can join. */
+  static SharedEpoch standalone(Tenure.Setup setup, Epoch epoch) {
+    SharedEpoch shared = new SharedEpoch(setup.log(), epoch.owner());
     shared.epoch = epoch;
-    shared.lease = lease;
+    shared.lease = setup.config().lease();
     shared.users = 1;
-    TransactionRuntime runtime = make.apply(shared);
-    shared.members.add(runtime);
-    return runtime;
+    return shared;
+  }
+
+  /** Registers the engine of the tenure that is being created. */
+  void add(Engine engine) {
+    families.addAll(engine.protocols().families());
+    members.add(engine);
+  }
+
+  /** Returns these protocols and those of the other running engines. */
+  Collection<TransactionProtocol<?>> protocolsWith(Protocols own) {
+    List<TransactionProtocol<?>> all = new ArrayList<>(own.all());
+    for (Engine member : members) {
+      if (!member.protocols().equals(own) && !member.lifecycle().isStopped()) {
+        all.addAll(member.protocols().all());
+      }
+    }
+    return all;
   }
 
   @SuppressWarnings("ReferenceEquality") // A log is a resource, not a value.
@@ -129,7 +141,10 @@ final class SharedEpoch {
     return config.owner().equals(RuntimeConfig.defaults().owner());
   }
 
-  /** Whether the holder is an open coordinator of this JVM that was not meant to be waited for. */
+  /**
+   * Returns whether the holder is an open coordinator of this JVM that was not meant to be waited
+   * for.
+   */
   static boolean isHeldHere(EpochHeldException held, RuntimeConfig config) {
     return isDefault(config)
         && held.holder().startsWith(config.owner())
@@ -161,7 +176,7 @@ final class SharedEpoch {
       return false;
     }
     if (wanted.stream().allMatch(family -> of(family).isEmpty())) {
-      return members.stream().anyMatch(member -> !member.isStopped());
+      return members.stream().anyMatch(member -> !member.lifecycle().isStopped());
     }
     if (isDefault(config)) {
       throw new IllegalStateException(
@@ -180,30 +195,41 @@ final class SharedEpoch {
     return lease;
   }
 
-  /** Whether an earlier runtime has written for one of these families; for one that is joining. */
+  /** Whether an earlier engine has written for one of these families; for one that is joining. */
   boolean hasServed(Set<String> wanted) {
     return !Collections.disjoint(families, wanted);
   }
 
-  List<TransactionRuntime> members() {
+  List<Engine> members() {
     return members;
   }
 
-  /** The runtime of a family, unless it has stopped. */
-  Optional<TransactionRuntime> of(String family) {
+  /** Returns the engine of a family, unless it has stopped. */
+  Optional<Engine> of(String family) {
     return members.stream()
-        .filter(member -> member.protocols().families().contains(family) && !member.isStopped())
+        .filter(
+            member ->
+                member.protocols().families().contains(family) && !member.lifecycle().isStopped())
         .findAny();
   }
 
-  /** Idempotent. */
-  void leave(TransactionRuntime runtime) {
-    if (members.remove(runtime)) {
-      unuse(runtime.log());
+  /** Returns why one of the engines skips a transaction, or {@code null} if none does. */
+  @Nullable String quarantineReason(TxId tx) {
+    return members.stream()
+        .map(member -> member.quarantine().why(tx))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Removes an engine, and releases the log after the last. Idempotent. */
+  void leave(Engine engine, Tenure.Setup setup) {
+    if (members.remove(engine)) {
+      unuse(setup);
     }
   }
 
-  private void unuse(TransactionLog log) {
+  private void unuse(Tenure.Setup setup) {
     boolean isLast;
     USERS.lock();
     try {
@@ -215,7 +241,7 @@ final class SharedEpoch {
       USERS.unlock();
     }
     if (isLast && !epoch.equals(Epoch.NONE)) {
-      LeaseKeeper.release(log, epoch);
+      setup.release(epoch);
     }
   }
 }

@@ -2,13 +2,13 @@ package io.quorate.core.tx.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.concurrent.BackgroundLoop;
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.tx.log.EpochHeldException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,15 +31,13 @@ public final class Standby<C extends AutoCloseable> implements AutoCloseable {
 
   private final Callable<C> opener;
   private final Predicate<C> isRunning;
-  private final Consumer<C> onOpened;
-  private final Thread thread =
-      Thread.ofPlatform().daemon().name("quorate-standby").unstarted(this::run);
+  private final BackgroundLoop loop =
+      new BackgroundLoop("quorate-standby", LOOK_EVERY, this::keepOpen, this::onFailure);
   private final AtomicReference<@Nullable C> open = new AtomicReference<>();
   private volatile String why = "it has not asked for the log yet";
-  private volatile boolean closed;
+  private volatile @Nullable Thread opening;
 
-  private Standby(Callable<C> opener, Predicate<C> isRunning, Consumer<C> onOpened) {
-    this.onOpened = onOpened;
+  private Standby(Callable<C> opener, Predicate<C> isRunning) {
     this.opener = requireNonNull(opener, "opener");
     this.isRunning = requireNonNull(isRunning, "isRunning");
   }
@@ -53,25 +51,9 @@ public final class Standby<C extends AutoCloseable> implements AutoCloseable {
    */
   public static <C extends AutoCloseable> Standby<C> of(
       Callable<C> opener, Predicate<C> isRunning) {
-    Standby<C> standby = new Standby<>(opener, isRunning, opened -> {});
-    standby.thread.start();
+    Standby<C> standby = new Standby<>(opener, isRunning);
+    Scheduler.system().start(standby.loop, Duration.ZERO);
     return standby;
-  }
-
-  /** Returns a standby that does nothing until {@link #openNow}. */
-  static <C extends AutoCloseable> Standby<C> unstarted(
-      Callable<C> opener, Predicate<C> isRunning, Consumer<C> onOpened) {
-    return new Standby<>(opener, isRunning, onOpened);
-  }
-
-  /** Makes the first attempt on this thread, where other failures are thrown. */
-  void openNow(LeaseKeeper.Attempt<C> first) {
-    try {
-      opened(first.make());
-    } catch (EpochHeldException held) {
-      standBy(held);
-    }
-    thread.start();
   }
 
   /** Returns the coordinator if this instance holds the log, and otherwise empty. */
@@ -90,42 +72,42 @@ public final class Standby<C extends AutoCloseable> implements AutoCloseable {
         .orElseThrow(
             () ->
                 new CoordinatorStoppedException(
-                    closed ? "the coordinator was closed" : "this instance is a standby: " + why,
+                    loop.isClosed()
+                        ? "the coordinator was closed"
+                        : "this instance is a standby: " + why,
                     null));
   }
 
-  private void run() {
-    while (!closed) {
-      if (active().isEmpty()) {
-        closeCoordinator();
-        tryToOpen();
-      }
-      LockSupport.parkNanos(LOOK_EVERY.toNanos());
+  private Duration keepOpen() throws Exception {
+    if (active().isEmpty()) {
+      closeCoordinator();
+      tryToOpen();
     }
-    closeCoordinator();
+    return LOOK_EVERY;
   }
 
-  private void tryToOpen() {
+  private void tryToOpen() throws Exception {
+    opening = Thread.currentThread();
     try {
-      opened(opener.call());
-    } catch (EpochHeldException held) {
-      standBy(held);
-    } catch (Exception failed) {
-      if (!closed && !failed.toString().equals(why)) {
-        LOGGER.warn("standby could not open its coordinator", failed);
+      if (!loop.isClosed()) {
+        open.set(opener.call());
+        why = "it has lost the log";
       }
-      why = failed.toString();
+    } catch (EpochHeldException held) {
+      why = "the log is held by " + held.holder();
+    } finally {
+      opening = null;
+    }
+    if (loop.isClosed()) {
+      closeCoordinator();
     }
   }
 
-  private void opened(C coordinator) {
-    open.set(coordinator);
-    why = "it has lost the log";
-    onOpened.accept(coordinator);
-  }
-
-  private void standBy(EpochHeldException held) {
-    why = "the log is held by " + held.holder();
+  private void onFailure(Throwable failure, boolean isFirst) {
+    if (!failure.toString().equals(why)) {
+      LOGGER.warn("standby could not open its coordinator", failure);
+    }
+    why = failure.toString();
   }
 
   private void closeCoordinator() {
@@ -142,8 +124,8 @@ public final class Standby<C extends AutoCloseable> implements AutoCloseable {
   /** Stops waiting for the log, and closes the coordinator if it is open. Idempotent. */
   @Override
   public void close() {
-    closed = true;
+    loop.close();
     closeCoordinator();
-    thread.interrupt();
+    Optional.ofNullable(opening).ifPresent(Thread::interrupt);
   }
 }

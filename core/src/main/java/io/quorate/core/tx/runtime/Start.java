@@ -1,5 +1,7 @@
 package io.quorate.core.tx.runtime;
 
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.machine.TransactionProtocol;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     where that is still to be done
  */
 record Start(
+    TransactionProtocol<?> protocol,
+    TxId tx,
     byte[] input,
     OutcomeFuture caller,
     CallScope.Surroundings from,
@@ -23,16 +27,23 @@ record Start(
     boolean isInline,
     @Nullable Instant writtenAt) {
 
-  static Start of(byte[] input, CallScope.Surroundings from, Runnable begun) {
-    return new Start(input, new OutcomeFuture(), from, begun, false, null);
+  static Start of(
+      TransactionProtocol<?> protocol,
+      TxId tx,
+      byte[] input,
+      CallScope.Surroundings from,
+      Runnable begun) {
+    return new Start(protocol, tx, input, new OutcomeFuture(), from, begun, false, null);
   }
 
-  static Start inline(byte[] input, @Nullable Instant writtenAt) {
-    return new Start(input, new OutcomeFuture(), Observers.NOWHERE, () -> {}, true, writtenAt);
+  static Start inline(
+      TransactionProtocol<?> protocol, TxId tx, byte[] input, @Nullable Instant writtenAt) {
+    return new Start(
+        protocol, tx, input, new OutcomeFuture(), Observers.NOWHERE, () -> {}, true, writtenAt);
   }
 
   /** The same without a captured context, on threads of its own, as if nothing were written. */
   Start forRetry() {
-    return new Start(input, caller, Observers.NOWHERE, begun, false, null);
+    return new Start(protocol, tx, input, caller, Observers.NOWHERE, begun, false, null);
   }
 }

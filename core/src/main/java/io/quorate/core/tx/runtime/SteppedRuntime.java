@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 @Internal
 public final class SteppedRuntime {
   private final TransactionRuntime runtime;
+  private final Engine engine;
   private final RecoveryLoop recovery;
 
   /** Creates a runtime under an epoch that the caller has acquired. */
@@ -30,15 +31,17 @@ public final class SteppedRuntime {
       List<? extends TransactionProtocol<?>> all,
       RuntimeConfig config,
       RuntimePort port) {
-    Protocols protocols = new Protocols(all);
-    runtime =
-        SharedEpoch.standalone(
-            log,
-            epoch,
-            config.lease(),
-            shared ->
-                new TransactionRuntime(log, shared, config, protocols, port, RecoveryLoop::new));
-    recovery = (RecoveryLoop) runtime.ownership();
+    Platform platform =
+        new Platform() {
+          @Override
+          public RuntimePort newPort(Epoch of, RuntimeConfig with) {
+            return port;
+          }
+        };
+    CoordinatorHost host = CoordinatorHost.stepped(log, all, platform.configure(config), epoch);
+    runtime = new TransactionRuntime(host, host.tenure());
+    engine = runtime.engine();
+    recovery = (RecoveryLoop) engine.ownership();
   }
 
   /** Returns the runtime, for the operations that applications use. */
@@ -49,13 +52,13 @@ public final class SteppedRuntime {
   /** Returns a future for the next outcome that the callers of a transaction receive. */
   public CompletableFuture<Outcome<byte[]>> nextOutcome(TxId tx) {
     OutcomeFuture caller = new OutcomeFuture();
-    runtime.waiters().add(tx, caller);
+    engine.events().addCaller(tx, caller);
     return caller;
   }
 
   /** Delivers a timer tick that the transaction has not requested. */
   public void tick(TxId tx) {
-    var unused = runtime.dispatch(tx, Input.Tick::new);
+    var unused = engine.dispatch(tx, Input.Tick::new);
   }
 
   /** Runs the recovery loop until it finds no more due transactions. */
@@ -75,11 +78,11 @@ public final class SteppedRuntime {
 
   /** Returns whether a transaction is in memory. */
   public boolean isLive(TxId tx) {
-    return runtime.live().contains(tx);
+    return engine.live().contains(tx);
   }
 
   /** Returns why the runtime skips a transaction, or empty if it does not. */
   public Optional<String> quarantineReason(TxId tx) {
-    return Optional.ofNullable(runtime.quarantine().why(tx));
+    return Optional.ofNullable(engine.quarantine().why(tx));
   }
 }

@@ -1,6 +1,8 @@
 package io.quorate.core.tx.runtime;
 
+import io.opentelemetry.context.Context;
 import io.quorate.core.internal.DetachedThreads;
+import io.quorate.core.internal.concurrent.InFlightCounter;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.TxId;
@@ -145,10 +147,19 @@ final class ThreadedPort implements RuntimePort {
       draining.begin();
       try {
         do {
-          jobs.remove().run();
+          runGuarded(jobs.remove());
         } while (unfinished.decrementAndGet() > 0);
       } finally {
         draining.end();
+      }
+    }
+
+    /** A job handles its own failures. If even that fails, the jobs behind it must still run. */
+    private void runGuarded(Runnable job) {
+      try {
+        job.run();
+      } catch (Throwable failed) {
+        Loggers.runtime().error("transaction job failed", failed);
       }
     }
 

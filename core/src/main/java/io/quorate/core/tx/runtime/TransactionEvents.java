@@ -1,34 +1,83 @@
 package io.quorate.core.tx.runtime;
 
-import io.quorate.core.internal.tx.HandoverObserver;
 import io.quorate.core.internal.tx.StoredTrace;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
+import io.quorate.core.tx.machine.Standing;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.machine.TxEvent;
-import io.quorate.core.tx.machine.TxObserver;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Passes the events and failures of transactions to callers, observers and the quarantine. */
 final class TransactionEvents {
-  private final TransactionRuntime runtime;
-  private final Observers observers;
-  private final Logger logger;
   private final FailureLog failures;
+  private final TransactionLog log;
+  private final Views views;
+  private final Quarantine quarantine;
+  private final OutcomeWaiters waiters;
+  private final Observers observers;
+  private final Lifecycle lifecycle;
+  private final Logger logger;
 
-  TransactionEvents(TransactionRuntime runtime, Observers observers, Logger logger) {
-    this.runtime = runtime;
+  TransactionEvents(
+      TransactionLog log,
+      Views views,
+      Quarantine quarantine,
+      OutcomeWaiters waiters,
+      Observers observers,
+      Lifecycle lifecycle,
+      Logger logger) {
+    this.log = log;
+    this.views = views;
+    this.quarantine = quarantine;
+    this.waiters = waiters;
     this.observers = observers;
+    this.lifecycle = lifecycle;
     this.logger = logger;
     this.failures = new FailureLog(logger);
   }
 
+  /** Registers a caller, and releases it if the engine has stopped and will report no outcome. */
+  public void addCaller(TxId tx, OutcomeFuture caller) {
+    waiters.add(tx, caller);
+    if (lifecycle.isStopped()) {
+      waiters.completeEach(waiters.lastKnown(tx), List.of(caller));
+    }
+  }
+
+  void onOutcome(TxId tx, Outcome<byte[]> outcome, @Nullable OutcomeFuture starter) {
+    waiters.complete(tx, outcome, starter);
+  }
+
+  /** Keeps a standing for the callers of a transaction; computes it only if there are any. */
+  void remember(TxId tx, Supplier<Optional<Standing>> standing) {
+    if (waiters.hasCallers(tx)) {
+      standing.get().map(Views::pending).ifPresent(waiters::remember);
+    }
+  }
+
+  /**
+   * Releases the callers of a transaction whose append was rejected, if the log no longer has it.
+   */
+  void onNotReloaded(TxId tx) {
+    if (log.head(tx).isEmpty()) {
+      logger.error(
+          "transaction is no longer in the log tx={}; unless another coordinator has finished it, check its participants",
+          tx);
+      waiters.complete(tx, Views.unknown(tx), null);
+    }
+  }
+
   void emit(TxEvent event) {
     if (event instanceof TxEvent.Ended) {
-      runtime.quarantine().forget(event.tx());
+      quarantine.forget(event.tx());
     } else if (event instanceof TxEvent.Parked parked) {
       failures.parked(parked);
     }
@@ -56,47 +105,42 @@ final class TransactionEvents {
 
   /** Lifts the quarantine of a transaction that was resumed successfully. */
   void onResumed(TxId tx) {
-    if (runtime.quarantine().markResumed(tx) && !isOpen(tx)) {
-      runtime.quarantine().forget(tx);
+    if (quarantine.markResumed(tx) && !isOpen(tx)) {
+      quarantine.forget(tx);
     }
   }
 
   private boolean isOpen(TxId tx) {
-    return runtime.log().head(tx).filter(head -> head.status() != TxHead.Status.ENDED).isPresent();
+    return log.head(tx).filter(head -> head.status() != TxHead.Status.ENDED).isPresent();
   }
 
-  /** Reports {@link Outcome.Pending} to the callers, and has the transaction reloaded later. */
+  /** Reports {@link Outcome.Pending} to the callers. */
   void onLogUnavailable(TxId tx, RuntimeException cause) {
     logger.warn("log unavailable tx={} cause={}", tx, cause.toString());
-    runtime.waiters().completeAsUnknown(tx);
-    runtime.ownership().retryLater(tx);
+    waiters.release(tx);
   }
 
   /** Quarantines a transaction after a failure that an immediate retry does not solve. */
   void onFailure(TxId tx, Throwable cause) {
-    if (runtime.isStopped()) {
-      // The log may have been closed meanwhile: the next runtime continues this transaction.
-      runtime.waiters().completeAsUnknown(tx);
+    if (lifecycle.isStopped()) {
+      // The log may have been closed meanwhile: the next engine continues this transaction.
+      waiters.release(tx);
       return;
     }
     boolean expected = cause instanceof UnreadableHistoryException;
     String reason = expected ? String.valueOf(cause.getMessage()) : cause.toString();
-    if (runtime.quarantine().put(tx, reason, false)) {
+    if (quarantine.put(tx, reason, false)) {
       logger.error("transaction skipped tx={} cause={}", tx, reason, expected ? null : cause);
     }
     Outcome<byte[]> outcome =
         cause instanceof UnreadableHistoryException unreadable
-            ? runtime.views().outcomeOf(tx, unreadable)
+            ? views.outcomeOf(tx, unreadable)
             : new Outcome.Parked<>(tx, "", reason, 0);
-    runtime.waiters().complete(tx, outcome, null);
+    waiters.complete(tx, outcome, null);
   }
 
   /** Lets observers drop their state for a transaction that this process may never continue. */
   void onHandover(TxId tx) {
-    for (TxObserver observer : runtime.config().observers()) {
-      if (observer instanceof HandoverObserver interested) {
-        interested.onHandover(tx);
-      }
-    }
+    observers.onHandover(tx);
   }
 }

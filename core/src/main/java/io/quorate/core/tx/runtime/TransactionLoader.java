@@ -2,6 +2,7 @@ package io.quorate.core.tx.runtime;
 
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.TransactionProtocol;
@@ -13,17 +14,23 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Loads transactions from a log that this process owns into the runtime that has their protocol.
- */
+/** Loads transactions from a log that this process owns into the engine that has their protocol. */
 final class TransactionLoader {
   /** After a single crash, recovery costs no additional write. */
   private static final int SUSPECT_AFTER_EPOCHS = 2;
 
-  private final TransactionRuntime runtime;
+  private final LiveTable live;
+  private final Quarantine quarantine;
+  private final TransactionLog log;
+  private final Engine engine;
+  private final SharedEpoch shared;
 
-  TransactionLoader(TransactionRuntime runtime) {
-    this.runtime = runtime;
+  TransactionLoader(TransactionLog log, Engine engine, SharedEpoch shared) {
+    this.log = log;
+    this.engine = engine;
+    this.shared = shared;
+    live = engine.live();
+    quarantine = engine.quarantine();
   }
 
   /** Implements {@link Ownership#load}. */
@@ -32,8 +39,8 @@ final class TransactionLoader {
   }
 
   /**
-   * Loads a transaction for the recovery loop. A transaction of another runtime is left to the loop
-   * of that runtime, which applies its own limits.
+   * Loads a transaction for the recovery loop. A transaction of another engine is left to the loop
+   * of that engine, which applies its own limits.
    *
    * @param head its head, if the caller has read it
    * @param onIdle runs when it has no calls in flight, or immediately if it is not loaded here
@@ -52,7 +59,7 @@ final class TransactionLoader {
 
   /** Implements {@link Ownership#reload}. */
   Optional<ResumePoint> read(TxId tx) {
-    List<LogRecord> history = runtime.log().read(tx);
+    List<LogRecord> history = log.read(tx);
     return history.isEmpty() ? Optional.empty() : Optional.of(resumePoint(history, null));
   }
 
@@ -63,22 +70,21 @@ final class TransactionLoader {
       Consumer<LiveTransaction<?>> onLoaded,
       Predicate<Ownership> handOver) {
     while (true) {
-      LiveTable.Ticket ticket = runtime.live().beginLoad(tx);
+      LiveTable.Ticket ticket = live.beginLoad(tx);
       try {
-        List<LogRecord> history = runtime.log().read(tx);
+        List<LogRecord> history = log.read(tx);
         TransactionProtocol<?> protocol = protocolOf(tx, history);
         if (protocol == null) {
           return false;
         }
         String family = protocol.id().family();
-        if (!runtime.protocols().families().contains(family)) {
-          runtime.quarantine().forget(tx);
-          TransactionRuntime other = runtime.shared().of(family).orElse(null);
+        if (!engine.protocols().families().contains(family)) {
+          quarantine.forget(tx);
+          Engine other = shared.of(family).orElse(null);
           return other != null && handOver.test(other.ownership());
         }
-        LiveTransaction<?> loaded =
-            LiveTransaction.resuming(runtime, protocol, resumePoint(history, head), onIdle);
-        LiveTransaction<?> admitted = runtime.live().admit(loaded, ticket);
+        LiveTransaction<?> loaded = engine.resuming(protocol, resumePoint(history, head), onIdle);
+        LiveTransaction<?> admitted = live.admit(loaded, ticket);
         if (admitted != null) {
           onLoaded.accept(admitted);
           if (admitted.equals(loaded)) {
@@ -89,7 +95,7 @@ final class TransactionLoader {
           return true;
         }
       } finally {
-        runtime.live().endLoad(tx, ticket);
+        live.endLoad(tx, ticket);
       }
     }
   }
@@ -97,17 +103,17 @@ final class TransactionLoader {
   /** Returns {@code null} if the history is empty, or unreadable and therefore quarantined. */
   private @Nullable TransactionProtocol<?> protocolOf(TxId tx, List<LogRecord> history) {
     if (history.isEmpty()) {
-      runtime.quarantine().forget(tx);
+      quarantine.forget(tx);
       return null;
     }
     try {
-      return runtime.views().reader(history);
+      return engine.views().reader(history);
     } catch (UnreadableHistoryException unreadable) {
-      if (isOfAnotherKind(history.getFirst()) && runtime.quarantineReason(tx) == null) {
+      if (isOfAnotherKind(history.getFirst()) && shared.quarantineReason(tx) == null) {
         // Logged only at the next attempt: the coordinator of that kind may be about to open.
-        boolean unused = runtime.quarantine().put(tx, unreadable.getMessage() + " yet", false);
+        boolean unused = quarantine.put(tx, unreadable.getMessage() + " yet", false);
       } else {
-        runtime.events().onFailure(tx, unreadable);
+        engine.events().onFailure(tx, unreadable);
       }
       return null;
     }
@@ -118,15 +124,15 @@ final class TransactionLoader {
     long lastWriter =
         head != null && head.seq() == last.seq()
             ? head.epoch()
-            : runtime.log().head(last.tx()).map(TxHead::epoch).orElse(0L);
-    long epochsSince = runtime.epoch().number() - lastWriter;
+            : log.head(last.tx()).map(TxHead::epoch).orElse(0L);
+    long epochsSince = engine.epoch().number() - lastWriter;
     return new ResumePoint(
-        history, runtime.epoch(), epochsSince != 0, epochsSince >= SUSPECT_AFTER_EPOCHS);
+        history, engine.epoch(), epochsSince != 0, epochsSince >= SUSPECT_AFTER_EPOCHS);
   }
 
   private boolean isOfAnotherKind(LogRecord begin) {
     try {
-      return runtime.shared().of(ProtocolId.of(begin).family()).isEmpty();
+      return shared.of(ProtocolId.of(begin).family()).isEmpty();
     } catch (RuntimeException namesNoProtocol) {
       return false;
     }

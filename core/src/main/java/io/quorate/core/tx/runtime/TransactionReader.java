@@ -22,7 +22,7 @@ public final class TransactionReader {
   /** Reads by these protocols. */
   public TransactionReader(TransactionLog log, List<? extends TransactionProtocol<?>> protocols) {
     List<TransactionProtocol<?>> all = List.copyOf(protocols);
-    views = new Views(log, Epoch.NONE, () -> all, () -> false);
+    views = new Views(log, Epoch.NONE, () -> all, false);
   }
 
   /** What is durably known of a transaction; empty where the log does not know the id. */
@@ -38,12 +38,6 @@ public final class TransactionReader {
    */
   public static void requireSame(
       TransactionProtocol<?> protocol, TxId tx, List<LogRecord> history, byte[] input) {
-    String differs =
-        history.isEmpty()
-            ? "a start that is not visible here"
-            : Views.difference(protocol, history.getFirst(), input);
-    if (differs != null) {
-      throw new ReusedIdException(tx, differs);
-    }
+    Views.requireSame(protocol, tx, history, input);
   }
 }

@@ -2,25 +2,19 @@ package io.quorate.core.tx.runtime;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.core.time.Timers;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
-import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.Standing;
 import io.quorate.core.tx.machine.TransactionProtocol;
-import io.quorate.core.tx.runtime.RuntimePort.Context;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The coordinator engine, which runs transactions of any number of protocols on one log.
@@ -48,52 +42,16 @@ import org.slf4j.Logger;
  * other process releases the log.
  */
 public final class TransactionRuntime implements AutoCloseable {
-  private final TransactionLog log;
-  private final Epoch epoch;
-  private final SharedEpoch shared;
-  private final boolean isEpochReused;
-  private final RuntimeConfig config;
-  private final Protocols protocols;
-  private final RuntimePort port;
-  private final LogWriter writer;
-  private final Ownership ownership;
-  private final Quarantine quarantine;
-  private final Views views;
-  private final Observers observers;
-  private final TransactionEvents events;
-  private final Health health;
-  private final OutcomeWaiters waiters;
-  private final LeaseKeeper lease = new LeaseKeeper(this);
-  private final Operator operator = new Operator(this);
-  private final RequestDispatcher requests = new RequestDispatcher(this);
-  private final LiveTable live = new LiveTable();
-  private final AtomicReference<@Nullable CoordinatorStoppedException> stopped =
-      new AtomicReference<>();
-  private volatile boolean closing;
+  private final CoordinatorHost host;
+  private final Tenure tenure;
 
-  TransactionRuntime(
-      TransactionLog log,
-      SharedEpoch shared,
-      RuntimeConfig config,
-      Protocols protocols,
-      RuntimePort port,
-      Function<TransactionRuntime, Ownership> ownership) {
-    this.log = log;
-    this.shared = shared;
-    this.epoch = shared.epoch();
-    this.isEpochReused = shared.hasServed(protocols.families());
-    this.config = config;
-    this.protocols = protocols;
-    this.port = port;
-    this.views = new Views(log, epoch, () -> protocols.with(shared), () -> ownership().hasPeers());
-    this.writer = new LogWriter(log, LogWriter.READ_BACK, port::sleep);
-    this.observers = new Observers(config.observers());
-    Logger logger = port.logger(TransactionRuntime.class);
-    this.events = new TransactionEvents(this, observers, logger);
-    this.health = new Health(epoch, config.listeners(), logger);
-    this.waiters = new OutcomeWaiters(port);
-    this.quarantine = new Quarantine(port::after, tx -> ownership().retryLater(tx));
-    this.ownership = ownership.apply(this);
+  TransactionRuntime(CoordinatorHost host, Tenure tenure) {
+    this.host = host;
+    this.tenure = tenure;
+  }
+
+  Engine engine() {
+    return tenure.engine();
   }
 
   /**
@@ -109,38 +67,8 @@ public final class TransactionRuntime implements AutoCloseable {
   public static TransactionRuntime open(
       TransactionLog log, List<? extends TransactionProtocol<?>> protocols, RuntimeConfig config)
       throws io.quorate.core.tx.log.EpochHeldException {
-    return open(log, protocols, config, epoch -> Timers.system("quorate-timers-" + epoch.number()));
-  }
-
-  /** As {@link #open(TransactionLog, List, RuntimeConfig)}, with timers that a test can move. */
-  static TransactionRuntime open(
-      TransactionLog log,
-      List<? extends TransactionProtocol<?>> protocols,
-      RuntimeConfig config,
-      Function<Epoch, Timers> timers)
-      throws io.quorate.core.tx.log.EpochHeldException {
-    requireNonNull(log, "log");
-    Protocols all = new Protocols(protocols);
-    Function<SharedEpoch, TransactionRuntime> make =
-        shared ->
-            new TransactionRuntime(
-                log,
-                shared,
-                config,
-                all,
-                new ThreadedPort(timers.apply(shared.epoch()), config),
-                RecoveryLoop::new);
-    TransactionRuntime runtime =
-        LeaseKeeper.acquire(() -> SharedEpoch.join(log, all.families(), config, make), config);
-    return runtime.startBackgroundWork();
-  }
-
-  TransactionRuntime startBackgroundWork() {
-    port.logger(TransactionRuntime.class)
-        .info("coordinator opened epoch={} protocols={}", epoch, protocols);
-    lease.start();
-    ownership.start();
-    return this;
+    CoordinatorHost host = CoordinatorHost.open(log, protocols, config);
+    return new TransactionRuntime(host, host.tenure());
   }
 
   /**
@@ -167,7 +95,7 @@ public final class TransactionRuntime implements AutoCloseable {
    */
   public CompletableFuture<Outcome<byte[]>> start(
       ProtocolId id, TxId tx, byte[] input, Runnable begun) {
-    return start(id, tx, Start.of(input, observers.here(), begun));
+    return engine().start(id, tx, input, begun);
   }
 
   /**
@@ -179,7 +107,7 @@ public final class TransactionRuntime implements AutoCloseable {
    * @return a future for the outcome, which is already complete if all calls succeeded
    */
   public CompletableFuture<Outcome<byte[]>> startHere(ProtocolId id, TxId tx, byte[] input) {
-    return start(id, tx, Start.inline(input, null));
+    return engine().startInline(id, tx, input, null);
   }
 
   /**
@@ -189,17 +117,7 @@ public final class TransactionRuntime implements AutoCloseable {
    */
   public CompletableFuture<Outcome<byte[]>> goOnHere(
       ProtocolId id, TxId tx, byte[] input, Instant at) {
-    return start(id, tx, Start.inline(input, at));
-  }
-
-  private CompletableFuture<Outcome<byte[]>> start(ProtocolId id, TxId tx, Start start) {
-    TransactionProtocol<?> protocol = protocols.require(id);
-    requireRunning();
-    if (live.size() >= config.liveMax() && !live.contains(tx)) {
-      throw new OverloadedException(tx, config.liveMax());
-    }
-    new StartHandler<>(this, protocol, tx, start).run(Context.INHERITED);
-    return start.caller();
+    return engine().startInline(id, tx, input, at);
   }
 
   /**
@@ -207,7 +125,7 @@ public final class TransactionRuntime implements AutoCloseable {
    * an application's local transaction.
    */
   public void nudge() {
-    ownership.nudge();
+    engine().ownership().nudge();
   }
 
   /**
@@ -216,13 +134,7 @@ public final class TransactionRuntime implements AutoCloseable {
    * @return the outcome, or empty if the ID is unknown or has expired
    */
   public Optional<Outcome<byte[]>> outcome(TxId tx) {
-    return views
-        .outcome(tx, live.contains(tx), ownership::isOfAnotherKind)
-        .map(durable -> Views.withCallsInFlight(durable, standing(tx)));
-  }
-
-  private Optional<Standing> standing(TxId tx) {
-    return Optional.ofNullable(live.get(tx)).flatMap(LiveTransaction::standing);
+    return engine().outcome(tx);
   }
 
   /**
@@ -230,7 +142,7 @@ public final class TransactionRuntime implements AutoCloseable {
    * never blocks on the log.
    */
   public Outcome<byte[]> pending(TxId tx) {
-    return standing(tx).<Outcome<byte[]>>map(Views::pending).orElseGet(() -> ownership.pending(tx));
+    return engine().pending(tx);
   }
 
   /**
@@ -238,14 +150,14 @@ public final class TransactionRuntime implements AutoCloseable {
    * thread.
    */
   public CallScope.Surroundings here() {
-    return observers.here();
+    return engine().captureContext();
   }
 
   /**
    * Returns whether an earlier runtime of the same family has written under this {@link #epoch}.
    */
   public boolean isEpochReused() {
-    return isEpochReused;
+    return tenure.isEpochReused();
   }
 
   /**
@@ -257,7 +169,7 @@ public final class TransactionRuntime implements AutoCloseable {
    */
   public CompletableFuture<Standing> cancel(TxId tx, String reason) {
     requireNonNull(reason, "reason");
-    return dispatch(tx, now -> new Input.Cancel(reason, now));
+    return engine().dispatch(tx, now -> new Input.Cancel(reason, now));
   }
 
   /**
@@ -269,64 +181,21 @@ public final class TransactionRuntime implements AutoCloseable {
    */
   public CompletableFuture<Standing> request(TxId tx, byte[] body) {
     requireNonNull(body, "body");
-    return dispatch(tx, now -> new Input.Request(body, now));
+    return engine().dispatch(tx, now -> new Input.Request(body, now));
   }
 
   /** Returns the operator API of this runtime. */
   public Operator operator() {
-    return operator;
-  }
-
-  CompletableFuture<Standing> dispatch(TxId tx, Function<Instant, Input> input) {
-    return requests.dispatch(tx, input);
-  }
-
-  /** Returns why a runtime on this log skips a transaction, or {@code null} if none does. */
-  @Nullable String quarantineReason(TxId tx) {
-    String reason = quarantine.why(tx);
-    for (TransactionRuntime member : shared.members()) {
-      reason = reason == null ? member.quarantine.why(tx) : reason;
-    }
-    return reason;
-  }
-
-  void fenced(FencedException by) {
-    stop(new CoordinatorStoppedException("another coordinator has taken over: " + by, by));
-  }
-
-  private void stop(CoordinatorStoppedException why) {
-    if (stopped.compareAndSet(null, why)) {
-      health.stopped(String.valueOf(why.getMessage()), closing);
-      lease.stop();
-      ownership.stop();
-      port.stopCalls();
-      waiters.stop();
-    }
-  }
-
-  void requireRunning() {
-    CoordinatorStoppedException why = stopped.get();
-    if (why == null && closing) {
-      throw new CoordinatorStoppedException("the coordinator is closing", null);
-    }
-    if (why != null) {
-      throw new CoordinatorStoppedException(String.valueOf(why.getMessage()), why);
-    }
-  }
-
-  boolean isStopped() {
-    return stopped.get() != null;
-  }
-
-  @Nullable CoordinatorStoppedException stopCause() {
-    return stopped.get();
+    return new Operator(host.commands());
   }
 
   /** Returns the current state. To be notified of changes, use {@link RuntimeConfig#watchedBy}. */
   public CoordinatorState state() {
-    return closing && !isStopped()
-        ? new CoordinatorState(CoordinatorState.Status.STOPPED, "the coordinator is closing")
-        : health.state();
+    CoordinatorState state = host.state();
+    CoordinatorStoppedException cause = engine().lifecycle().stopCause();
+    return cause == null || state.status() == CoordinatorState.Status.STOPPED
+        ? state
+        : new CoordinatorState(CoordinatorState.Status.STOPPED, String.valueOf(cause.getMessage()));
   }
 
   /**
@@ -337,68 +206,12 @@ public final class TransactionRuntime implements AutoCloseable {
     return state().status() != CoordinatorState.Status.STOPPED;
   }
 
-  Health health() {
-    return health;
-  }
-
-  TransactionLog log() {
-    return log;
-  }
-
   /**
    * Returns the epoch that this runtime uses as its fencing token, in log writes and in calls to
    * participants.
    */
   public Epoch epoch() {
-    return epoch;
-  }
-
-  RuntimeConfig config() {
-    return config;
-  }
-
-  LogWriter writer() {
-    return writer;
-  }
-
-  SharedEpoch shared() {
-    return shared;
-  }
-
-  Protocols protocols() {
-    return protocols;
-  }
-
-  RuntimePort port() {
-    return port;
-  }
-
-  Views views() {
-    return views;
-  }
-
-  Ownership ownership() {
-    return ownership;
-  }
-
-  Quarantine quarantine() {
-    return quarantine;
-  }
-
-  OutcomeWaiters waiters() {
-    return waiters;
-  }
-
-  TransactionEvents events() {
-    return events;
-  }
-
-  LiveTable live() {
-    return live;
-  }
-
-  Instant now() {
-    return log.now();
+    return engine().epoch();
   }
 
   /**
@@ -409,14 +222,17 @@ public final class TransactionRuntime implements AutoCloseable {
    */
   @Override
   public void close() {
-    closing = true;
-    if (!isStopped()) {
-      ownership.stop();
-      port.quiesce(config.closeWait());
-      stop(new CoordinatorStoppedException("the coordinator was closed", null));
-    }
-    ownership.awaitStopped(config.callGrace());
-    port.close();
-    shared.leave(this);
+    host.end(tenure);
+  }
+
+  /** Returns whether the other object is a view of the same acquisition of the log. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof TransactionRuntime that && tenure.equals(that.tenure);
+  }
+
+  @Override
+  public int hashCode() {
+    return tenure.hashCode();
   }
 }

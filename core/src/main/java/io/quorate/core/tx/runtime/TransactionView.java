@@ -30,15 +30,6 @@ public record TransactionView(
     decisions = List.copyOf(decisions);
   }
 
-  /** What the log alone says. */
-  TransactionView(TxHead head, ProtocolId protocol, List<LogRecord> history, Standing standing) {
-    this(head, protocol, history, standing, List.of(), null);
-  }
-
-  TransactionView with(List<Decision> decisions, @Nullable String setAside) {
-    return new TransactionView(head, protocol, history, standing, decisions, setAside);
-  }
-
   /** Returns whether the transaction has ended. */
   public boolean isEnded() {
     return head.status() == TxHead.Status.ENDED;

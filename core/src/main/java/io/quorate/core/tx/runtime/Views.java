@@ -14,30 +14,29 @@ import io.quorate.core.tx.machine.UnreadableHistoryException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the log's records mean, by the protocols that are registered; changes nothing. */
+/** Interprets stored transactions with the registered protocols, without changing them. */
 final class Views {
   private final TransactionLog log;
   private final Epoch epoch;
   private final Supplier<Collection<TransactionProtocol<?>>> protocols;
-  private final BooleanSupplier hasPeers;
+  private final boolean hasPeers;
 
   Views(
       TransactionLog log,
       Epoch epoch,
       Supplier<Collection<TransactionProtocol<?>>> protocols,
-      BooleanSupplier hasPeers) {
+      boolean hasPeers) {
     this.hasPeers = hasPeers;
     this.log = log;
     this.epoch = epoch;
     this.protocols = protocols;
   }
 
-  /** All that is durably known of a transaction. */
+  /** Returns the durable state of a transaction, or empty if the ID is unknown. */
   Optional<TransactionView> of(TxId tx) {
     Optional<TxHead> head = log.head(tx);
     List<LogRecord> history = log.read(tx);
@@ -45,22 +44,23 @@ final class Views {
       return Optional.empty();
     }
     ProtocolId id = ProtocolId.of(history.getFirst());
-    return Optional.of(new TransactionView(head.get(), id, history, standing(tx, history)));
+    return Optional.of(
+        new TransactionView(head.get(), id, history, standing(tx, history), List.of(), null));
   }
 
   /**
-   * What a caller may be told.
+   * Returns the outcome to report to a caller.
    *
-   * @param underWay whether it was in memory before this call: its first record may be LAZY, and
-   *     not be in the log for others yet
+   * @param isLive whether it was in memory before this call: its first record may be LAZY, and not
+   *     be in the log for others yet
    * @param isOthers whether a transaction is that of another coordinator on this log
    */
-  Optional<Outcome<byte[]>> outcome(TxId tx, boolean underWay, Predicate<ProtocolId> isOthers) {
+  Optional<Outcome<byte[]>> outcome(TxId tx, boolean isLive, Predicate<ProtocolId> isOthers) {
     Optional<Outcome<byte[]>> known =
         of(tx)
             .filter(view -> !isOthers.test(view.protocol()))
             .map(view -> view.standing().outcome());
-    return known.isEmpty() && underWay ? Optional.of(unknown(tx)) : known;
+    return known.isEmpty() && isLive ? Optional.of(unknown(tx)) : known;
   }
 
   /** Returns the outcome of a transaction about which this process has no information. */
@@ -81,7 +81,7 @@ final class Views {
                         || branch.state() == Standing.State.UNDOING)
             .map(Standing.Branch::name)
             .toList();
-    return new Outcome.Pending<>(inMemory.outcome().id(), Outcome.Direction.UNDECIDED, inFlight);
+    return new Outcome.Pending<>(inMemory.outcome().id(), inMemory.direction(), inFlight);
   }
 
   /** Names the calls that are in flight now: LAZY records make the log lag behind them. */
@@ -97,7 +97,7 @@ final class Views {
       return reader(history).standing(new Recovery(history, epoch, log.now(), true));
     } catch (UnreadableHistoryException unreadable) {
       Outcome<byte[]> outcome =
-          hasPeers.getAsBoolean() && history.getLast().kind() == LogRecord.Kind.PARK
+          hasPeers && history.getLast().kind() == LogRecord.Kind.PARK
               ? new Outcome.Parked<>(tx, "", String.valueOf(unreadable.getMessage()), 0)
               : outcomeOf(tx, unreadable);
       return new Standing(Outcome.Direction.UNDECIDED, List.of(), outcome);
@@ -106,14 +106,15 @@ final class Views {
 
   /** Returns the outcome of an unreadable transaction, which another replica may be running. */
   Outcome<byte[]> outcomeOf(TxId tx, UnreadableHistoryException unreadable) {
-    return hasPeers.getAsBoolean()
+    return hasPeers
         ? new Outcome.Pending<>(
             tx, Outcome.Direction.UNDECIDED, List.of(String.valueOf(unreadable.getMessage())))
         : unreadable.toOutcome(tx);
   }
 
   /**
-   * The protocol for these records: the version that began them, or the newest that reads them.
+   * Returns the protocol for these records: the version that began them, or the newest that reads
+   * them.
    *
    * @throws UnreadableHistoryException when none does, or the first record names none
    */
@@ -151,6 +152,18 @@ final class Views {
       return protocol.isSameInput(protocol.input(begin), input) ? null : "another input";
     } catch (UnreadableHistoryException unreadable) {
       return "a start that cannot be read: " + unreadable.getMessage();
+    }
+  }
+
+  /** Throws {@link ReusedIdException} unless a start repeats the transaction with these records. */
+  public static void requireSame(
+      TransactionProtocol<?> protocol, TxId tx, List<LogRecord> history, byte[] input) {
+    String differs =
+        history.isEmpty()
+            ? "a start that is not visible here"
+            : difference(protocol, history.getFirst(), input);
+    if (differs != null) {
+      throw new ReusedIdException(tx, differs);
     }
   }
 }

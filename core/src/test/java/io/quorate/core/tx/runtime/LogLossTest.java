@@ -199,7 +199,7 @@ class LogLossTest {
     rig.log.away(false);
     assertThat(answer).isNotDone();
     rig.log.fenceAll();
-    rig.advanceUntil(Duration.ofSeconds(3), runtime::isStopped);
+    rig.advanceUntil(Duration.ofSeconds(3), runtime.engine().lifecycle()::isStopped);
     assertThat(get(answer)).isInstanceOf(Outcome.Pending.class);
     runtime.close();
   }
@@ -219,21 +219,14 @@ class LogLossTest {
     var answer = start(runtime, "a", "1");
     await(out);
     Thread closer = Thread.startVirtualThread(runtime::close);
-    await().until(() -> refusesStarts(runtime));
+    await().until(() -> !runtime.engine().lifecycle().isRunning());
+    assertThatThrownBy(() -> start(runtime, "b", "1"))
+        .isInstanceOf(CoordinatorStoppedException.class);
     go.countDown();
     assertThat(get(answer)).isInstanceOf(Outcome.Done.class);
     closer.join();
     runtime.close();
     assertThat(rig.log.read(tx("a"))).hasSize(2);
-  }
-
-  private static boolean refusesStarts(TransactionRuntime runtime) {
-    try {
-      runtime.requireRunning();
-      return false;
-    } catch (CoordinatorStoppedException closing) {
-      return true;
-    }
   }
 
   @Test
@@ -298,7 +291,9 @@ class LogLossTest {
               runtime.close();
               kept.set(Thread.interrupted());
             });
-    await().until(() -> refusesStarts(runtime));
+    await().until(() -> !runtime.engine().lifecycle().isRunning());
+    assertThatThrownBy(() -> start(runtime, "b", "1"))
+        .isInstanceOf(CoordinatorStoppedException.class);
     go.countDown();
     assertThat(get(answer)).isInstanceOf(Outcome.Done.class);
     closer.join();

@@ -194,7 +194,7 @@ class RecoveryLoopTest {
     try (TransactionRuntime runtime = rig.open(relay)) {
       var answer = start(runtime, "a", "1");
       await(first);
-      await().until(() -> runtime.live().size() == 0);
+      await().until(() -> runtime.engine().live().size() == 0);
       assertThat(rig.log.head(tx("a")).orElseThrow().due()).isNotNull();
       assertThat(answer).isNotDone();
       rig.advance(Relay.PAUSE);

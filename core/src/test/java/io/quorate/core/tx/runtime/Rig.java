@@ -3,6 +3,7 @@ package io.quorate.core.tx.runtime;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.EpochHeldException;
@@ -68,7 +69,14 @@ final class Rig implements AutoCloseable {
   TransactionRuntime open(RuntimeConfig config, Relay... relays) throws EpochHeldException {
     timers = new ManualTimers();
     ManualTimers mine = timers;
-    return TransactionRuntime.open(log, List.of(relays), config, epoch -> mine);
+    Platform platform =
+        new Platform() {
+          @Override
+          public RuntimePort newPort(Epoch epoch, RuntimeConfig with) {
+            return new ThreadedPort(mine, with);
+          }
+        };
+    return TransactionRuntime.open(log, List.of(relays), platform.configure(config));
   }
 
   TransactionRuntime open(Relay... relays) throws EpochHeldException {

@@ -43,7 +43,7 @@ class TransactionLoaderTest {
       enlist(rig);
       try (TransactionRuntime runtime =
           rig.open(Rig.QUICK.withPollInterval(Duration.ofMinutes(1)), relay)) {
-        await().until(() -> calls.get() == 1 && runtime.live().size() == 0);
+        await().until(() -> calls.get() == 1 && runtime.engine().live().size() == 0);
       }
       assertThat(rig.log.reads).containsEntry(tx("a"), 1);
     }
@@ -64,10 +64,10 @@ class TransactionLoaderTest {
       try (TransactionRuntime runtime = rig.open(relay)) {
         await(hasRead);
         assertThat(get(start(runtime, "a", "1"))).isInstanceOf(Outcome.Done.class);
-        await().until(() -> runtime.live().size() == 0);
+        await().until(() -> runtime.engine().live().size() == 0);
         int polls = rig.log.looks.get();
         hasEnded.countDown();
-        await().until(() -> rig.log.looks.get() > polls && runtime.live().size() == 0);
+        await().until(() -> rig.log.looks.get() > polls && runtime.engine().live().size() == 0);
       }
       assertThat(calls).hasValue(1);
     }

@@ -7,33 +7,48 @@ import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.TransactionLog;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Waiting for another owner's lease to run out. */
-class LeaseKeeperTest {
+class AcquireWaitTest {
   private final AtomicInteger asked = new AtomicInteger();
+  private Rig rig;
 
-  /** A log that is held for the first {@code times} and can do nothing but be acquired. */
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    rig = new Rig(directory);
+  }
+
+  @AfterEach
+  void close() {
+    rig.close();
+  }
+
+  /** A log that is held for the first {@code times} attempts. */
   private TransactionLog heldFor(int times) {
     return (TransactionLog)
         Proxy.newProxyInstance(
             TransactionLog.class.getClassLoader(),
             new Class<?>[] {TransactionLog.class},
             (proxy, method, args) -> {
-              assertThat(method.getName()).isEqualTo("acquire");
-              if (asked.getAndIncrement() < times) {
+              if (method.getName().equals("acquire") && asked.getAndIncrement() < times) {
                 throw new EpochHeldException("log", "ann", Duration.ofMillis(2));
               }
-              return new Epoch((String) args[0], 7);
+              return method.invoke(rig.log, args);
             });
   }
 
   @Test
   void it_asks_again_when_the_lease_should_have_run_out() throws Exception {
     RuntimeConfig config = Rig.QUICK.withAcquireWait(Duration.ofMinutes(1));
-    assertThat(acquire(heldFor(3), config).number()).isEqualTo(7);
+    assertThat(acquire(heldFor(3), config).number()).isEqualTo(1);
     assertThat(asked).hasValue(4);
   }
 
@@ -59,6 +74,8 @@ class LeaseKeeperTest {
   }
 
   private static Epoch acquire(TransactionLog log, RuntimeConfig config) throws EpochHeldException {
-    return LeaseKeeper.acquire(() -> log.acquire(config.owner(), config.lease()), config);
+    try (var runtime = TransactionRuntime.open(log, List.of(), config)) {
+      return runtime.epoch();
+    }
   }
 }

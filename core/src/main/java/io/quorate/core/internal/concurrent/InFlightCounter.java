@@ -1,4 +1,4 @@
-package io.quorate.core.tx.runtime;
+package io.quorate.core.internal.concurrent;
 
 import io.quorate.core.time.Ticker;
 import java.time.Duration;
@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Counts what is under way, and lets a thread wait until the count is zero. */
-final class InFlightCounter {
+/** Counts operations in flight, and lets a thread wait until the count is zero. */
+public final class InFlightCounter {
   private static final Ticker TICKER = Ticker.system();
 
   private final AtomicInteger count = new AtomicInteger();
@@ -15,11 +15,13 @@ final class InFlightCounter {
   private final Condition none = lock.newCondition();
   private volatile boolean awaited;
 
-  void begin() {
+  /** Counts one more operation. */
+  public void begin() {
     count.incrementAndGet();
   }
 
-  void end() {
+  /** Counts one operation less. */
+  public void end() {
     if (count.decrementAndGet() == 0 && awaited) {
       lock.lock();
       try {
@@ -30,12 +32,13 @@ final class InFlightCounter {
     }
   }
 
-  int count() {
+  /** Returns the number of operations in flight. */
+  public int count() {
     return count.get();
   }
 
-  /** Waits until nothing is under way, or that long; an interrupt is kept for later. */
-  void awaitNone(Duration atMost) {
+  /** Waits until the count is zero, or for the timeout. Preserves the interrupt status. */
+  public void awaitNone(Duration atMost) {
     boolean interrupted = false;
     long deadline = TICKER.nanos() + atMost.toNanos();
     lock.lock();
