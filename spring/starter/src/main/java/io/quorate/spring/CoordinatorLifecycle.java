@@ -1,6 +1,6 @@
 package io.quorate.spring;
 
-import io.quorate.core.tx.runtime.Platform;
+import io.quorate.core.internal.tx.host.Platform;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.runtime;
 
+import io.quorate.core.internal.tx.admin.OperatorCommands;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.RequestRefusedException;

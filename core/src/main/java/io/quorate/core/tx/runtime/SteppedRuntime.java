@@ -1,6 +1,11 @@
 package io.quorate.core.tx.runtime;
 
 import io.quorate.core.internal.Internal;
+import io.quorate.core.internal.tx.engine.Engine;
+import io.quorate.core.internal.tx.engine.OutcomeFuture;
+import io.quorate.core.internal.tx.host.CoordinatorHost;
+import io.quorate.core.internal.tx.host.Platform;
+import io.quorate.core.internal.tx.ownership.RecoveryLoop;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;

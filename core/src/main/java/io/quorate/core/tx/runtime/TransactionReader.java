@@ -1,6 +1,7 @@
 package io.quorate.core.tx.runtime;
 
 import io.quorate.core.internal.Internal;
+import io.quorate.core.internal.tx.engine.Views;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;

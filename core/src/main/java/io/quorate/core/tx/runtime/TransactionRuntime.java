@@ -2,6 +2,9 @@ package io.quorate.core.tx.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.engine.Engine;
+import io.quorate.core.internal.tx.host.CoordinatorHost;
+import io.quorate.core.internal.tx.ownership.Tenure;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;

@@ -5,10 +5,8 @@
  * transactions. Its {@link io.quorate.core.tx.runtime.Operator} lets operators inspect and resolve
  * transactions. The saga, TCC and two-phase commit coordinators are facades over it.
  *
- * <p>Internally, a {@code StartHandler} or the {@code Ownership} puts a {@code LiveTransaction}
- * into the {@code LiveTable}. The transaction appends through the {@code LogWriter}, and reaches
- * threads, timers and participants only through the {@code RuntimePort}, which crash tests
- * simulate.
+ * <p>These types are values or facades. The implementation starts at {@code
+ * io.quorate.core.internal.tx.host}.
  */
 @NullMarked
 package io.quorate.core.tx.runtime;

@@ -9,6 +9,7 @@ import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.core.internal.tx.engine.LogWriter;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Timers that a test moves. Tasks run on a thread of their own, in order. */
-final class ManualTimers implements Timers {
+public final class ManualTimers implements Timers {
   /** Equal to itself only. */
   private static final class Armed {
     private final long at;
@@ -50,7 +50,7 @@ final class ManualTimers implements Timers {
   }
 
   /** How many tasks wait. */
-  int waiting() {
+  public int waiting() {
     lock.lock();
     try {
       return armed.size();
@@ -60,7 +60,7 @@ final class ManualTimers implements Timers {
   }
 
   /** Lets time pass and runs what becomes due, before it returns. */
-  void advance(Duration by) throws InterruptedException {
+  public void advance(Duration by) throws InterruptedException {
     List<Armed> due = new ArrayList<>();
     lock.lock();
     try {

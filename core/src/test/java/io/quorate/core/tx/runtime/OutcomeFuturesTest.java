@@ -6,6 +6,8 @@ import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.quorate.core.internal.tx.engine.OutcomeFuture;
+import io.quorate.core.internal.tx.engine.ThreadedPort;
 import io.quorate.core.tx.Outcome;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;

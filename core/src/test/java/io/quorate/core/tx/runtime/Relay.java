@@ -36,11 +36,11 @@ import org.jspecify.annotations.Nullable;
  * retried when unknown, parked after {@code attemptsMax}. Its input is how many legs there are, and
  * optionally the name of a lock, as in {@code "3"} or {@code "3 sku"}.
  */
-final class Relay implements TransactionProtocol<Relay.State> {
+public final class Relay implements TransactionProtocol<Relay.State> {
   static final Duration PAUSE = Duration.ofSeconds(10);
 
   /** Where a relay is. */
-  enum Mood {
+  public enum Mood {
     RUNNING,
     RESTING,
     PARKED,
@@ -49,7 +49,7 @@ final class Relay implements TransactionProtocol<Relay.State> {
   }
 
   /** One relay. */
-  record State(
+  public record State(
       TxId tx,
       Epoch epoch,
       Instant startedAt,
@@ -68,7 +68,8 @@ final class Relay implements TransactionProtocol<Relay.State> {
   private final Duration timeout;
   private final Function<BranchRef, Verdict> participant;
 
-  Relay(String name, int attemptsMax, Duration timeout, Function<BranchRef, Verdict> participant) {
+  public Relay(
+      String name, int attemptsMax, Duration timeout, Function<BranchRef, Verdict> participant) {
     this.id = new ProtocolId("relay", name, 1);
     this.attemptsMax = attemptsMax;
     this.timeout = timeout;
@@ -83,7 +84,7 @@ final class Relay implements TransactionProtocol<Relay.State> {
     return new Relay("relay", 5, Duration.ofDays(10_000), participant);
   }
 
-  static Verdict ok() {
+  public static Verdict ok() {
     return new Verdict.Ok(new byte[0]);
   }
 

@@ -3,6 +3,8 @@ package io.quorate.core.tx.runtime;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.internal.tx.engine.ThreadedPort;
+import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
@@ -24,9 +26,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /** A runtime on a real log in a directory; the log's time and the timers are the test's. */
-final class Rig implements AutoCloseable {
+public final class Rig implements AutoCloseable {
   /** Far longer than anything here takes. */
-  static final long PATIENCE_SECONDS = 60;
+  public static final long PATIENCE_SECONDS = 60;
 
   private static final FileLogConfig CONFIG =
       FileLogConfig.defaults().withWal(WalConfig.defaults().segmentBytes(1 << 20).freeBytesMin(0));
@@ -102,7 +104,7 @@ final class Rig implements AutoCloseable {
             });
   }
 
-  static TxId tx(String id) {
+  public static TxId tx(String id) {
     return new TxId(id);
   }
 
@@ -117,11 +119,11 @@ final class Rig implements AutoCloseable {
     return runtime.start(RELAY, tx(id), input(input));
   }
 
-  static <T> T get(CompletableFuture<T> future) throws Exception {
+  public static <T> T get(CompletableFuture<T> future) throws Exception {
     return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
-  static void await(CountDownLatch latch) {
+  public static void await(CountDownLatch latch) {
     try {
       assertThat(latch.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).as("in time").isTrue();
     } catch (InterruptedException e) {

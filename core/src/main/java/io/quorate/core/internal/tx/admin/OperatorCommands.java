@@ -1,0 +1,206 @@
+package io.quorate.core.internal.tx.admin;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.core.internal.concurrent.Scheduler;
+import io.quorate.core.internal.tx.SignalTarget;
+import io.quorate.core.internal.tx.engine.Engine;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.log.TxHead;
+import io.quorate.core.tx.machine.Decision;
+import io.quorate.core.tx.machine.Input;
+import io.quorate.core.tx.machine.RequestRefusedException;
+import io.quorate.core.tx.machine.Resolution;
+import io.quorate.core.tx.machine.ResolutionRefusedException;
+import io.quorate.core.tx.machine.Standing;
+import io.quorate.core.tx.machine.TransactionProtocol;
+import io.quorate.core.tx.machine.UnreadableHistoryException;
+import io.quorate.core.tx.runtime.ParkedBranch;
+import io.quorate.core.tx.runtime.SetAsideTransaction;
+import io.quorate.core.tx.runtime.TransactionView;
+import io.quorate.core.tx.search.TransactionSearch;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The operator's queries and commands, on whichever engine the coordinator has. Thread-safe. */
+public final class OperatorCommands {
+  /** The maximum number of results per call. */
+  public static final int LIMIT_MAX = 10_000;
+
+  private final TransactionLog log;
+  private final Supplier<Engine> engine;
+  private final Scheduler scheduler;
+
+  public OperatorCommands(TransactionLog log, Supplier<Engine> engine, Scheduler scheduler) {
+    this.log = log;
+    this.engine = engine;
+    this.scheduler = scheduler;
+  }
+
+  /** A standby rejects queries like commands, so that a load balancer sends both elsewhere. */
+  private TransactionLog log() {
+    requireNonNull(engine.get());
+    return log;
+  }
+
+  /** Implements {@code Operator.list}. */
+  public List<TxHead> list(Set<TxHead.Status> statuses, @Nullable TxId after, int limit) {
+    requireLimit(limit);
+    return log().list(requireNonNull(statuses, "statuses"), after, limit);
+  }
+
+  /** Implements {@code Operator.search}. */
+  public TransactionSearch search() {
+    return TransactionSearch.of(log());
+  }
+
+  /** Implements {@code Operator.setAside}. */
+  public List<SetAsideTransaction> setAside(@Nullable TxId after, int limit) {
+    requireLimit(limit);
+    return engine.get().quarantine().list(after, limit);
+  }
+
+  private static void requireLimit(int limit) {
+    if (limit < 1 || limit > LIMIT_MAX) {
+      throw new IllegalArgumentException("limit: " + limit + " (expected: 1.." + LIMIT_MAX + ")");
+    }
+  }
+
+  /** Implements {@code Operator.show}. */
+  public Optional<TransactionView> show(TxId tx) {
+    requireNonNull(tx, "tx");
+    String setAside = engine.get().ownership().quarantineReason(tx);
+    return engine
+        .get()
+        .views()
+        .of(tx)
+        .map(
+            view ->
+                new TransactionView(
+                    view.head(),
+                    view.protocol(),
+                    view.history(),
+                    view.standing(),
+                    decisions(view.history()),
+                    setAside));
+  }
+
+  private List<Decision> decisions(List<LogRecord> history) {
+    try {
+      return engine.get().views().reader(history).decisions(history);
+    } catch (UnreadableHistoryException unreadable) {
+      // The standing says that its records cannot be read; the decisions cannot be read either.
+      return List.of();
+    }
+  }
+
+  /** Implements {@code Operator.resolve}. */
+  public Standing resolve(TxId tx, Resolution resolution) {
+    requireNonNull(tx, "tx");
+    requireNonNull(resolution, "resolution");
+    return scheduler.join(engine.get().dispatch(tx, now -> new Input.Resolve(resolution, now)));
+  }
+
+  /** Implements {@code Operator.takeAsDone}. */
+  public Standing takeAsDone(TxId tx, String branch, byte[] result, String by, String why) {
+    requireNonNull(result, "result");
+    Resolution resolution = new Resolution(branch, Resolution.Action.TAKE_AS_DONE, by, why);
+    TransactionProtocol<?> protocol = protocolOf(tx);
+    return scheduler.join(
+        engine.get().dispatch(tx, now -> protocol.withResult(resolution, result, now)));
+  }
+
+  /** Implements {@code Operator.signal}. */
+  public Standing signal(TxId tx, String branch, byte[] value, String by, String why) {
+    requireNonNull(value, "value");
+    Resolution unused =
+        new Resolution(branch, Resolution.Action.RETRY, by, why); // Validates the texts.
+    TransactionProtocol<?> protocol = protocolOf(tx);
+    if (!(protocol instanceof SignalTarget<?> target)) {
+      throw new RequestRefusedException(
+          "transaction %s: %s (expected: a saga)".formatted(tx, protocol.id()));
+    }
+    target.signal(tx, branch, value, by, why);
+    return engine.get().views().standing(tx, log().read(tx));
+  }
+
+  private TransactionProtocol<?> protocolOf(TxId tx) {
+    List<LogRecord> history = log().read(requireNonNull(tx, "tx"));
+    if (history.isEmpty()) {
+      throw new IllegalArgumentException("transaction " + tx + " is not known to this log");
+    }
+    try {
+      return engine.get().views().reader(history);
+    } catch (UnreadableHistoryException unreadable) {
+      throw new IllegalStateException(
+          "transaction " + tx + " cannot be loaded: " + unreadable.getMessage(), unreadable);
+    }
+  }
+
+  /** Implements {@code Operator.resolveAll}. */
+  public int resolveAll(
+      Predicate<ParkedBranch> filter, Resolution.Action action, String by, String why) {
+    requireNonNull(filter, "filter");
+    Resolution unused = new Resolution("", action, by, why); // Checks them.
+    int resolved = 0;
+    List<TxHead> page = list(Set.of(TxHead.Status.PARKED), null, LIMIT_MAX);
+    while (!page.isEmpty()) {
+      for (TxHead head : page) {
+        for (ParkedBranch each : parkedBranches(head)) {
+          if (filter.test(each)
+              && fits(each.tx(), new Resolution(each.branch(), action, by, why))) {
+            resolved++;
+          }
+        }
+      }
+      page = list(Set.of(TxHead.Status.PARKED), page.getLast().tx(), LIMIT_MAX);
+    }
+    return resolved;
+  }
+
+  private List<ParkedBranch> parkedBranches(TxHead head) {
+    return engine.get().views().of(head.tx()).stream()
+        .flatMap(
+            view ->
+                view.standing().branches().stream()
+                    .filter(branch -> branch.state() == Standing.State.PARKED)
+                    .map(
+                        branch ->
+                            new ParkedBranch(
+                                head.tx(),
+                                view.protocol(),
+                                branch.name(),
+                                branch.detail(),
+                                head.changedAt())))
+        .toList();
+  }
+
+  private boolean fits(TxId tx, Resolution resolution) {
+    try {
+      Standing unused = resolve(tx, resolution);
+      return true;
+    } catch (ResolutionRefusedException doesNotFit) {
+      return false;
+    }
+  }
+
+  /** Implements {@code Operator.cancel}. */
+  public Standing cancel(TxId tx, String by, String why) {
+    requireNonNull(tx, "tx");
+    String reason = requireText("why", why) + " (by " + requireText("by", by) + ")";
+    return scheduler.join(engine.get().dispatch(tx, now -> new Input.Cancel(reason, now)));
+  }
+
+  private static String requireText(String field, String value) {
+    if (requireNonNull(value, field).isBlank()) {
+      throw new IllegalArgumentException(field + ": blank (expected: a name or reason, for audit)");
+    }
+    return value;
+  }
+}

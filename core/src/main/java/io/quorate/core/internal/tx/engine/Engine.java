@@ -1,0 +1,213 @@
+package io.quorate.core.internal.tx.engine;
+
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.machine.Input;
+import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.machine.Standing;
+import io.quorate.core.tx.machine.TransactionProtocol;
+import io.quorate.core.tx.runtime.CallScope;
+import io.quorate.core.tx.runtime.CoordinatorStoppedException;
+import io.quorate.core.tx.runtime.OverloadedException;
+import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.core.tx.runtime.RuntimePort;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs transactions under one epoch, until it is fenced or closed. It creates the parts of this
+ * package and passes each its collaborators; an {@link Ownership} selects the transactions.
+ * Thread-safe.
+ */
+public final class Engine {
+  /** The collaborators that belong to the coordinator, and therefore outlive an engine. */
+  public record Setup(
+      TransactionLog log, RuntimeConfig config, Protocols protocols, OutcomeWaiters waiters) {}
+
+  private final RuntimeConfig config;
+  private final Protocols protocols;
+  private final OutcomeWaiters waiters;
+  private final Epoch epoch;
+  private final RuntimePort port;
+  private final Views views;
+  private final LiveTable live = new LiveTable();
+  private final Lifecycle lifecycle;
+  private final Quarantine quarantine;
+  private final Observers observers;
+  private final TransactionEvents events;
+  private final Ownership ownership;
+  private final LiveTransaction.Collaborators collaborators;
+  private final StartHandler starts;
+  private final RequestDispatcher requests;
+
+  /**
+   * Creates an engine that accepts work immediately.
+   *
+   * @param newOwnership must not run transactions before this constructor has returned
+   * @param onStop runs once, before the waiting callers are released
+   */
+  public Engine(
+      Setup setup,
+      Epoch epoch,
+      RuntimePort port,
+      Views views,
+      Function<Engine, Ownership> newOwnership,
+      Consumer<CoordinatorStoppedException> onStop) {
+    TransactionLog log = setup.log();
+    this.config = setup.config();
+    this.protocols = setup.protocols();
+    this.waiters = setup.waiters();
+    this.epoch = epoch;
+    this.port = port;
+    this.views = views;
+    lifecycle = new Lifecycle(onStop.andThen(why -> stop()));
+    quarantine = new Quarantine(port::after, tx -> ownership().retryLater(tx));
+    observers = new Observers(config.observers());
+    events =
+        new TransactionEvents(
+            log, views, quarantine, waiters, observers, lifecycle, Loggers.of(port));
+    ownership = newOwnership.apply(this);
+    LogWriter writer = new LogWriter(log, LogWriter.READ_BACK, port::sleep);
+    collaborators =
+        new LiveTransaction.Collaborators(
+            port, writer, log::now, lifecycle, events, live, ownership);
+    starts = new StartHandler(log, epoch, views, waiters, collaborators);
+    requests = new RequestDispatcher(live, views, ownership, lifecycle);
+  }
+
+  /**
+   * Begins a transaction, or attaches the caller to the one that has its ID.
+   *
+   * @param begun runs if this call has begun it
+   */
+  public CompletableFuture<Outcome<byte[]>> start(
+      ProtocolId id, TxId tx, byte[] input, Runnable begun) {
+    return start(Start.of(protocols.require(id), tx, input, observers.here(), begun));
+  }
+
+  private CompletableFuture<Outcome<byte[]>> start(Start start) {
+    lifecycle.requireRunning();
+    if (freeCapacity() <= 0 && !live.contains(start.tx())) {
+      throw new OverloadedException(start.tx(), config.liveMax());
+    }
+    starts.run(start, RuntimePort.Context.INHERITED);
+    return start.caller();
+  }
+
+  /**
+   * Begins a transaction whose calls run on this thread for as long as they succeed.
+   *
+   * @param writtenAt when the caller wrote the first record itself, or {@code null}
+   */
+  public CompletableFuture<Outcome<byte[]>> startInline(
+      ProtocolId id, TxId tx, byte[] input, @Nullable Instant writtenAt) {
+    return start(Start.inline(protocols.require(id), tx, input, writtenAt));
+  }
+
+  /** Passes an input to a transaction, wherever it runs, and returns its standing afterwards. */
+  public CompletableFuture<Standing> dispatch(TxId tx, Function<Instant, Input> input) {
+    return requests.dispatch(tx, input);
+  }
+
+  /**
+   * Creates a transaction whose first job resumes it. The caller adds it to the {@link LiveTable}
+   * and then calls {@link LiveTransaction#runAsync}.
+   *
+   * @param onIdle runs once, when no call is in flight or the transaction is evicted
+   */
+  public LiveTransaction<?> resuming(
+      TransactionProtocol<?> protocol, ResumePoint point, Runnable onIdle) {
+    return LiveTransaction.resuming(collaborators, protocol, point, onIdle);
+  }
+
+  /** Returns the durable outcome so far, or empty if the ID is unknown. */
+  public Optional<Outcome<byte[]>> outcome(TxId tx) {
+    return views
+        .outcome(tx, live.contains(tx), ownership::isOfAnotherKind)
+        .map(durable -> Views.withCallsInFlight(durable, standing(tx)));
+  }
+
+  /** Returns the outcome for a caller that stops waiting, without reading the log. */
+  public Outcome<byte[]> pending(TxId tx) {
+    return standing(tx).<Outcome<byte[]>>map(Views::pending).orElseGet(() -> waiters.lastKnown(tx));
+  }
+
+  private Optional<Standing> standing(TxId tx) {
+    return Optional.ofNullable(live.get(tx)).flatMap(LiveTransaction::standing);
+  }
+
+  /** Captures the observers' context on this thread. */
+  public CallScope.Surroundings captureContext() {
+    return observers.here();
+  }
+
+  /** Returns how many more transactions fit into memory; negative above the limit. */
+  public int freeCapacity() {
+    return config.liveMax() - live.size();
+  }
+
+  /** Lets the calls in flight finish, stops, and waits for background work. Idempotent. */
+  public void close() {
+    lifecycle.drain();
+    if (!lifecycle.isStopped()) {
+      ownership.stop();
+      port.quiesce(config.closeWait());
+      lifecycle.stop(new CoordinatorStoppedException("the coordinator was closed", null));
+    }
+    ownership.awaitStopped(config.callGrace());
+    port.close();
+  }
+
+  private void stop() {
+    ownership.stop();
+    port.stopCalls();
+    live.forEach(LiveTransaction::rememberDecision);
+    waiters.releaseAll();
+  }
+
+  /** Returns the epoch of the log, or the member number of a replica. */
+  public Epoch epoch() {
+    return epoch;
+  }
+
+  /** Returns the protocols that this engine runs. */
+  public Protocols protocols() {
+    return protocols;
+  }
+
+  /** Returns the state of this engine. */
+  public Lifecycle lifecycle() {
+    return lifecycle;
+  }
+
+  /** Returns the transactions in memory. */
+  public LiveTable live() {
+    return live;
+  }
+
+  /** Returns the transactions that could not be loaded. */
+  public Quarantine quarantine() {
+    return quarantine;
+  }
+
+  /** Returns the reader of stored transactions. */
+  public Views views() {
+    return views;
+  }
+
+  /** Returns the receiver of failures and handovers. */
+  public TransactionEvents events() {
+    return events;
+  }
+
+  /** Returns the part that selects the transactions. */
+  public Ownership ownership() {
+    return ownership;
+  }
+}

@@ -1,0 +1,162 @@
+package io.quorate.core.internal.tx.engine;
+
+import io.quorate.core.internal.tx.UnstorableResultException;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.log.FencedException;
+import io.quorate.core.tx.log.LogFullException;
+import io.quorate.core.tx.log.SequenceConflictException;
+import io.quorate.core.tx.machine.Call;
+import io.quorate.core.tx.machine.Input;
+import io.quorate.core.tx.machine.Transition;
+import io.quorate.core.tx.runtime.RuntimePort;
+import io.quorate.core.tx.runtime.RuntimePort.Context;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The participant calls of one in-memory transaction. They run in the background or, in inline mode
+ * and for as long as all succeed, sequentially on the thread that began the transaction. Accessed
+ * only by the transaction's jobs.
+ */
+final class LiveCalls<S> {
+  private record InFlight(Call call, Runnable cancel) {}
+
+  /** The caller on whose thread the calls run, and the calls that it has yet to make. */
+  private record Inline(OutcomeFuture caller, ArrayDeque<Call> queued) {}
+
+  private final RuntimePort port;
+  private final TransactionEvents events;
+  private final LiveTransaction<S> live;
+  private final List<InFlight> inFlight = new ArrayList<>(0);
+  private @Nullable Inline inline;
+
+  /** Calls inherit thread-locals only while they derive from the caller that began it. */
+  private Context context = Context.INHERITED;
+
+  LiveCalls(RuntimePort port, TransactionEvents events, LiveTransaction<S> live) {
+    this.port = port;
+    this.events = events;
+    this.live = live;
+  }
+
+  /** Returns whether no call is running in the background. */
+  boolean isIdle() {
+    return inFlight.isEmpty();
+  }
+
+  /** Queues subsequent calls for {@link #runInline}. */
+  void enterInlineMode(OutcomeFuture caller) {
+    inline = new Inline(caller, new ArrayDeque<>(4));
+  }
+
+  /** Makes the queued calls and their successors, until one does not return {@code Ok}. */
+  void runInline() throws FencedException, SequenceConflictException, LogFullException {
+    for (Call call = nextInline(); call != null; call = nextInline()) {
+      Verdict verdict = port.callInline(live.protocol(), live.state(), call);
+      if (!(verdict instanceof Verdict.Ok)) {
+        leaveInlineMode();
+      }
+      if (verdict == null) {
+        start(call); // Never begun: the transaction waits for it until the engine has stopped.
+      } else {
+        applyReply(call, verdict);
+      }
+    }
+  }
+
+  private @Nullable Call nextInline() {
+    return inline == null || live.isEvicted() ? null : inline.queued().poll();
+  }
+
+  /** Moves the queued calls to the background, and registers the caller as an ordinary waiter. */
+  void leaveInlineMode() {
+    Inline previous = inline;
+    if (previous == null) {
+      return;
+    }
+    inline = null;
+    if (!previous.caller().isDone()) {
+      events.addCaller(live.tx(), previous.caller());
+    }
+    if (!live.isEvicted()) {
+      previous.queued().forEach(this::start);
+    }
+  }
+
+  void completeInlineCaller(Outcome<byte[]> outcome) {
+    if (inline != null) {
+      inline.caller().complete(outcome);
+    }
+  }
+
+  /** Runs subsequent calls in the background, without any caller's thread-locals. */
+  void detach() {
+    context = Context.DETACHED;
+    leaveInlineMode();
+  }
+
+  void start(Call call) {
+    if (inline != null) {
+      inline.queued().add(call);
+      return;
+    }
+    RuntimePort.ReplyHandler handler =
+        (verdict, hasReturned) -> live.onReply(call, verdict, hasReturned);
+    Context chosen = call.ref().attempt() == 1 && live.isPoolable() ? Context.POOLED : context;
+    Runnable cancel = port.call(live.protocol(), live.state(), call, chosen, handler);
+    inFlight.add(new InFlight(call, cancel));
+  }
+
+  /** Interrupts the calls that the protocol needed in state {@code before} but no longer needs. */
+  void cancelUnwanted(S before) {
+    for (InFlight each : inFlight) {
+      if (live.protocol().isWanted(before, each.call)
+          && !live.protocol().isWanted(live.state(), each.call)) {
+        each.cancel.run();
+      }
+    }
+  }
+
+  /** Applies the verdict of a background call. */
+  void finish(Call call, Verdict verdict)
+      throws FencedException, SequenceConflictException, LogFullException {
+    for (int i = 0; i < inFlight.size(); i++) {
+      if (Objects.equals(inFlight.get(i).call, call)) {
+        inFlight.remove(i);
+        break;
+      }
+    }
+    applyReply(call, verdict);
+  }
+
+  private void applyReply(Call call, Verdict verdict)
+      throws FencedException, SequenceConflictException, LogFullException {
+    try {
+      boolean unused = live.step(new Input.Reply(call, verdict, live.now()));
+    } catch (LogWriter.RejectedException rejected) {
+      if (!(verdict instanceof Verdict.Ok(byte[] result) && result.length > 0)) {
+        throw rejected;
+      }
+      // Logs have size limits of their own. Skipping the transaction would repeat the call forever.
+      Verdict unstorable = new UnstorableResultException(rejected).toVerdict();
+      boolean unused = live.step(new Input.Reply(call, unstorable, live.now()));
+    }
+  }
+
+  /** Records that a call has returned while the engine was closing; returns the state after it. */
+  S recordInterrupted(LogWriter writer, S state, Call call) {
+    try {
+      Transition<S> noted = live.protocol().interrupted(state, call, live.now());
+      writer.append(live.epoch(), noted.records());
+      return noted.next();
+    } catch (Throwable notWritten) {
+      // The next coordinator counts the call as one that was cut off by a crash.
+      Loggers.of(port).debug("interrupted call not recorded tx={}", live.tx(), notWritten);
+      return state;
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package io.quorate.core.internal.tx.engine;
+
+import io.quorate.core.internal.tx.HandoverObserver;
+import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.machine.TxEvent;
+import io.quorate.core.tx.machine.TxObserver;
+import io.quorate.core.tx.runtime.CallScope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** All observers of a runtime. What they throw is logged and does not affect transactions. */
+final class Observers {
+  /** No context is set. */
+  static final CallScope.Scope NOTHING = () -> {};
+
+  /** An empty captured context. */
+  static final CallScope.Surroundings NOWHERE = () -> NOTHING;
+
+  private final List<TxObserver> all;
+  private final List<CallScope> scopes;
+
+  Observers(List<TxObserver> all) {
+    this.all = all;
+    this.scopes =
+        all.stream()
+            .flatMap(one -> one instanceof CallScope scope ? Stream.of(scope) : Stream.empty())
+            .toList();
+  }
+
+  void emit(TxEvent event) {
+    for (TxObserver observer : all) {
+      try {
+        observer.on(event);
+      } catch (Throwable failed) {
+        Loggers.runtime().warn("observer failed event={}", event, failed);
+      }
+    }
+  }
+
+  void onHandover(TxId tx) {
+    for (TxObserver observer : all) {
+      if (observer instanceof HandoverObserver interested) {
+        try {
+          interested.onHandover(tx);
+        } catch (Throwable failed) {
+          Loggers.runtime().warn("observer failed tx={}", tx, failed);
+        }
+      }
+    }
+  }
+
+  boolean hasScopes() {
+    return !scopes.isEmpty();
+  }
+
+  /** As {@link CallScope#here()}, for all of them. */
+  CallScope.Surroundings here() {
+    if (scopes.isEmpty()) {
+      return NOWHERE;
+    }
+    List<CallScope.Surroundings> each =
+        scopes.stream().map(scope -> asked(scope::here)).filter(Objects::nonNull).toList();
+    return () -> opened(each.stream().<Supplier<CallScope.Scope>>map(s -> s::enter).toList());
+  }
+
+  /** As {@link CallScope#around}, for all of them. */
+  CallScope.Scope around(BranchRef ref) {
+    if (scopes.isEmpty()) {
+      return NOTHING;
+    }
+    return opened(
+        scopes.stream().<Supplier<CallScope.Scope>>map(scope -> () -> scope.around(ref)).toList());
+  }
+
+  private static CallScope.Scope opened(List<Supplier<CallScope.Scope>> openers) {
+    List<CallScope.Scope> open = new ArrayList<>(openers.size());
+    for (Supplier<CallScope.Scope> opener : openers) {
+      CallScope.Scope scope = asked(opener);
+      if (scope != null) {
+        open.addFirst(scope);
+      }
+    }
+    return () ->
+        open.forEach(
+            scope ->
+                asked(
+                    () -> {
+                      scope.close();
+                      return scope;
+                    }));
+  }
+
+  private static <T> @Nullable T asked(Supplier<T> question) {
+    try {
+      return question.get();
+    } catch (Throwable failed) {
+      Loggers.runtime().warn("scope failed", failed);
+      return null;
+    }
+  }
+}

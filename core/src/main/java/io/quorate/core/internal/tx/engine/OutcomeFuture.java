@@ -1,0 +1,29 @@
+package io.quorate.core.internal.tx.engine;
+
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.runtime.RuntimePort;
+import io.quorate.core.tx.runtime.RuntimePort.Context;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** The future through which one caller receives the outcome of a transaction. */
+public final class OutcomeFuture extends CompletableFuture<Outcome<byte[]>> {
+  private volatile Predicate<Outcome<byte[]>> isDirect = outcome -> false;
+
+  /** Allows the thread that drives the transaction to complete this future with these outcomes. */
+  public void completeDirectlyIf(Predicate<Outcome<byte[]>> condition) {
+    isDirect = condition;
+  }
+
+  /**
+   * Completes this future, by default in the background, so that dependent actions can wait for the
+   * same transaction without blocking it.
+   */
+  public void deliver(Outcome<byte[]> outcome, RuntimePort port, Context context) {
+    if (isDirect.test(outcome)) {
+      complete(outcome);
+    } else {
+      port.execute(context, () -> complete(outcome));
+    }
+  }
+}

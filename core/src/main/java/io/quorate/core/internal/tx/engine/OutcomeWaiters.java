@@ -1,0 +1,139 @@
+package io.quorate.core.internal.tx.engine;
+
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.runtime.RuntimePort;
+import io.quorate.core.tx.runtime.RuntimePort.Context;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The callers that wait for outcomes, and the last known standing of their transactions, which may
+ * have left memory or run in another process. Thread-safe.
+ */
+public final class OutcomeWaiters {
+  /** Changed only within an atomic operation of the map. */
+  private static final class Waiting {
+    final Set<OutcomeFuture> callers = LinkedHashSet.newLinkedHashSet(1);
+    volatile @Nullable Outcome<byte[]> lastKnown;
+  }
+
+  private final Map<TxId, Waiting> waiting = new ConcurrentHashMap<>();
+  private final RuntimePort port;
+
+  public OutcomeWaiters(RuntimePort port) {
+    this.port = port;
+  }
+
+  /** Adds a caller until it receives an outcome or cancels its future. */
+  public void add(TxId tx, OutcomeFuture caller) {
+    waiting.compute(
+        tx,
+        (id, known) -> {
+          Waiting entry = known == null ? new Waiting() : known;
+          entry.callers.add(caller);
+          return entry;
+        });
+    var unused =
+        caller.whenComplete(
+            (outcome, failure) -> {
+              if (failure != null) {
+                remove(tx, caller);
+              }
+            });
+  }
+
+  boolean hasCallers(TxId tx) {
+    return waiting.containsKey(tx);
+  }
+
+  /** Keeps the standing of an unfinished transaction for as long as it has callers. */
+  public void remember(Outcome.Pending<byte[]> pending) {
+    waiting.computeIfPresent(
+        pending.id(),
+        (id, entry) -> {
+          entry.lastKnown = pending;
+          return entry;
+        });
+  }
+
+  /** Returns the remembered standing, or else an undecided {@code Pending}. */
+  public Outcome<byte[]> lastKnown(TxId tx) {
+    Waiting entry = waiting.get(tx);
+    Outcome<byte[]> known = entry == null ? null : entry.lastKnown;
+    return known == null ? Views.unknown(tx) : known;
+  }
+
+  /**
+   * Completes all callers that wait for this transaction now.
+   *
+   * @param starter the only one whose chained code inherits the present thread's thread-locals
+   */
+  @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
+  void complete(TxId tx, Outcome<byte[]> outcome, @Nullable OutcomeFuture starter) {
+    Waiting entry = waiting.remove(tx);
+    if (entry != null) {
+      for (OutcomeFuture caller : entry.callers) {
+        caller.deliver(
+            outcome, port, caller.equals(starter) ? Context.INHERITED : Context.DETACHED);
+      }
+    }
+  }
+
+  /** Completes all callers of this transaction with its {@link #lastKnown} standing. */
+  public void release(TxId tx) {
+    complete(tx, lastKnown(tx), null);
+  }
+
+  /** Releases the callers of all transactions. */
+  public void releaseAll() {
+    List.copyOf(waiting.keySet()).forEach(this::release);
+  }
+
+  /** Returns the present callers of the transactions that match. */
+  public Map<TxId, List<OutcomeFuture>> snapshot(Predicate<TxId> filter) {
+    Map<TxId, List<OutcomeFuture>> copy = new HashMap<>();
+    for (TxId tx : waiting.keySet()) {
+      waiting.computeIfPresent(
+          tx,
+          (id, entry) -> {
+            if (filter.test(id)) {
+              copy.put(id, List.copyOf(entry.callers));
+            }
+            return entry;
+          });
+    }
+    return copy;
+  }
+
+  /** Completes callers from a {@link #snapshot}. */
+  public void completeEach(Outcome<byte[]> outcome, List<OutcomeFuture> callers) {
+    for (OutcomeFuture caller : callers) {
+      remove(outcome.id(), caller);
+      caller.deliver(outcome, port, Context.DETACHED);
+    }
+  }
+
+  /** Fails one caller with the reason why it gets no outcome. */
+  void fail(TxId tx, OutcomeFuture caller, Throwable why) {
+    remove(tx, caller);
+    port.execute(Context.DETACHED, () -> caller.completeExceptionally(why));
+  }
+
+  /** Removes a caller that waits no longer. */
+  @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
+  void remove(TxId tx, OutcomeFuture caller) {
+    waiting.computeIfPresent(
+        tx,
+        (id, entry) -> {
+          entry.callers.remove(caller);
+          return entry.callers.isEmpty() ? null : entry;
+        });
+  }
+}

@@ -1,0 +1,57 @@
+package io.quorate.core.internal.tx.engine;
+
+import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.machine.TransactionProtocol;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The protocols of one coordinator. Immutable. */
+public final class Protocols {
+  private final Map<ProtocolId, TransactionProtocol<?>> byId = new LinkedHashMap<>();
+  private final Set<String> families = new TreeSet<>();
+
+  public Protocols(List<? extends TransactionProtocol<?>> all) {
+    for (TransactionProtocol<?> protocol : all) {
+      if (byId.put(protocol.id(), protocol) != null) {
+        throw new IllegalArgumentException(
+            "protocols: %s twice (expected: each once)".formatted(protocol.id()));
+      }
+      families.add(protocol.id().family());
+    }
+  }
+
+  /** Returns a protocol, or throws {@link IllegalArgumentException} if it is not registered. */
+  public TransactionProtocol<?> require(ProtocolId id) {
+    TransactionProtocol<?> protocol = byId.get(id);
+    if (protocol == null) {
+      throw new IllegalArgumentException(
+          "%s is not registered with this coordinator (expected: one of %s)".formatted(id, this));
+    }
+    return protocol;
+  }
+
+  /** Returns whether a protocol can continue transactions of this version. */
+  public boolean reads(ProtocolId id) {
+    return byId.values().stream().anyMatch(protocol -> protocol.reads(id));
+  }
+
+  /** Returns the families of all protocols. */
+  public Set<String> families() {
+    return families;
+  }
+
+  /** Returns the protocols in the order of their registration. */
+  public Collection<TransactionProtocol<?>> all() {
+    return Collections.unmodifiableCollection(byId.values());
+  }
+
+  @Override
+  public String toString() {
+    return byId.keySet().toString();
+  }
+}

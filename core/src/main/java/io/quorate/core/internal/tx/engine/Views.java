@@ -1,0 +1,173 @@
+package io.quorate.core.internal.tx.engine;
+
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.log.TxHead;
+import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.machine.Recovery;
+import io.quorate.core.tx.machine.Standing;
+import io.quorate.core.tx.machine.TransactionProtocol;
+import io.quorate.core.tx.machine.UnreadableHistoryException;
+import io.quorate.core.tx.runtime.ReusedIdException;
+import io.quorate.core.tx.runtime.TransactionView;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Interprets stored transactions with the registered protocols, without changing them. */
+public final class Views {
+  private final TransactionLog log;
+  private final Epoch epoch;
+  private final Supplier<Collection<TransactionProtocol<?>>> protocols;
+  private final boolean hasPeers;
+
+  public Views(
+      TransactionLog log,
+      Epoch epoch,
+      Supplier<Collection<TransactionProtocol<?>>> protocols,
+      boolean hasPeers) {
+    this.hasPeers = hasPeers;
+    this.log = log;
+    this.epoch = epoch;
+    this.protocols = protocols;
+  }
+
+  /** Returns the durable state of a transaction, or empty if the ID is unknown. */
+  public Optional<TransactionView> of(TxId tx) {
+    Optional<TxHead> head = log.head(tx);
+    List<LogRecord> history = log.read(tx);
+    if (head.isEmpty() || history.isEmpty()) {
+      return Optional.empty();
+    }
+    ProtocolId id = ProtocolId.of(history.getFirst());
+    return Optional.of(
+        new TransactionView(head.get(), id, history, standing(tx, history), List.of(), null));
+  }
+
+  /**
+   * Returns the outcome to report to a caller.
+   *
+   * @param isLive whether it was in memory before this call: its first record may be LAZY, and not
+   *     be in the log for others yet
+   * @param isOthers whether a transaction is that of another coordinator on this log
+   */
+  public Optional<Outcome<byte[]>> outcome(
+      TxId tx, boolean isLive, Predicate<ProtocolId> isOthers) {
+    Optional<Outcome<byte[]>> known =
+        of(tx)
+            .filter(view -> !isOthers.test(view.protocol()))
+            .map(view -> view.standing().outcome());
+    return known.isEmpty() && isLive ? Optional.of(unknown(tx)) : known;
+  }
+
+  /** Returns the outcome of a transaction about which this process has no information. */
+  public static Outcome<byte[]> unknown(TxId tx) {
+    return new Outcome.Pending<>(tx, Outcome.Direction.UNDECIDED, List.of());
+  }
+
+  /** A state in memory as {@code Pending}, even if one of its branches waits for an operator. */
+  static Outcome.Pending<byte[]> pending(Standing inMemory) {
+    if (inMemory.outcome() instanceof Outcome.Pending<byte[]> pending) {
+      return pending;
+    }
+    List<String> inFlight =
+        inMemory.branches().stream()
+            .filter(
+                branch ->
+                    branch.state() == Standing.State.RUNNING
+                        || branch.state() == Standing.State.UNDOING)
+            .map(Standing.Branch::name)
+            .toList();
+    return new Outcome.Pending<>(inMemory.outcome().id(), inMemory.direction(), inFlight);
+  }
+
+  /** Names the calls that are in flight now: LAZY records make the log lag behind them. */
+  static Outcome<byte[]> withCallsInFlight(Outcome<byte[]> durable, Optional<Standing> inMemory) {
+    List<String> calls = inMemory.map(state -> pending(state).waitingFor()).orElse(List.of());
+    return durable instanceof Outcome.Pending<byte[]> pending && !calls.isEmpty()
+        ? new Outcome.Pending<>(pending.id(), pending.direction(), calls)
+        : durable;
+  }
+
+  /** Returns the standing after these records, even if they are unreadable. */
+  public Standing standing(TxId tx, List<LogRecord> history) {
+    try {
+      return reader(history).standing(new Recovery(history, epoch, log.now(), true));
+    } catch (UnreadableHistoryException unreadable) {
+      Outcome<byte[]> outcome =
+          hasPeers && history.getLast().kind() == LogRecord.Kind.PARK
+              ? new Outcome.Parked<>(tx, "", String.valueOf(unreadable.getMessage()), 0)
+              : outcomeOf(tx, unreadable);
+      return new Standing(Outcome.Direction.UNDECIDED, List.of(), outcome);
+    }
+  }
+
+  /** Returns the outcome of an unreadable transaction, which another replica may be running. */
+  Outcome<byte[]> outcomeOf(TxId tx, UnreadableHistoryException unreadable) {
+    return hasPeers
+        ? new Outcome.Pending<>(
+            tx, Outcome.Direction.UNDECIDED, List.of(String.valueOf(unreadable.getMessage())))
+        : unreadable.toOutcome(tx);
+  }
+
+  /**
+   * Returns the protocol for these records: the version that began them, or the newest that reads
+   * them.
+   *
+   * @throws UnreadableHistoryException when none does, or the first record names none
+   */
+  public TransactionProtocol<?> reader(List<LogRecord> history) throws UnreadableHistoryException {
+    ProtocolId id;
+    try {
+      id = ProtocolId.of(history.getFirst());
+    } catch (RuntimeException odd) {
+      throw new UnreadableHistoryException("the first record names no protocol: " + odd);
+    }
+    Collection<TransactionProtocol<?>> all = protocols.get();
+    for (TransactionProtocol<?> each : all) {
+      if (each.id().equals(id)) {
+        return each;
+      }
+    }
+    boolean hasEnded = history.getLast().kind() == LogRecord.Kind.END;
+    return all.stream()
+        .filter(protocol -> hasEnded ? protocol.readsEnded(id) : protocol.reads(id))
+        .max((a, b) -> Integer.compare(a.id().version(), b.id().version()))
+        .orElseThrow(
+            () ->
+                UnreadableHistoryException.notRegistered(
+                    id + " is not registered with this coordinator"));
+  }
+
+  /** How a start differs from the transaction that has its id; {@code null} where it does not. */
+  static @Nullable String difference(
+      TransactionProtocol<?> protocol, LogRecord begin, byte[] input) {
+    ProtocolId id = ProtocolId.of(begin);
+    if (!id.family().equals(protocol.id().family()) || !id.name().equals(protocol.id().name())) {
+      return "another definition, " + id;
+    }
+    try {
+      return protocol.isSameInput(protocol.input(begin), input) ? null : "another input";
+    } catch (UnreadableHistoryException unreadable) {
+      return "a start that cannot be read: " + unreadable.getMessage();
+    }
+  }
+
+  /** Throws {@link ReusedIdException} unless a start repeats the transaction with these records. */
+  public static void requireSame(
+      TransactionProtocol<?> protocol, TxId tx, List<LogRecord> history, byte[] input) {
+    String differs =
+        history.isEmpty()
+            ? "a start that is not visible here"
+            : difference(protocol, history.getFirst(), input);
+    if (differs != null) {
+      throw new ReusedIdException(tx, differs);
+    }
+  }
+}

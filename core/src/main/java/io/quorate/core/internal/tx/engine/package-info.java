@@ -1,0 +1,10 @@
+/**
+ * Runs single transactions: transition, append, call. A {@code StartHandler} or the {@code
+ * Ownership} puts a {@code LiveTransaction} into the {@code LiveTable} of an {@code Engine}. The
+ * transaction appends through the {@code LogWriter}, and reaches threads, timers and participants
+ * only through the {@code RuntimePort}, which simulators replace.
+ */
+@NullMarked
+package io.quorate.core.internal.tx.engine;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,141 @@
+package io.quorate.core.internal.tx.host;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.core.internal.concurrent.BackgroundLoop;
+import io.quorate.core.internal.concurrent.Scheduler;
+import io.quorate.core.internal.tx.SharedLog;
+import io.quorate.core.internal.tx.engine.Loggers;
+import io.quorate.core.internal.tx.engine.OutcomeFuture;
+import io.quorate.core.internal.tx.engine.OutcomeWaiters;
+import io.quorate.core.internal.tx.engine.Views;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.log.TxHead;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Polls the log for callers whose transactions are not in this process's memory. One query covers
+ * many transactions, and a history is read only when it has grown.
+ */
+final class OutcomeWatcher {
+  private static final int BATCH_MAX = 1_000;
+
+  /** The last sequence number that was read of each transaction. Used only by the loop. */
+  private final Map<TxId, Integer> seen = new HashMap<>();
+
+  private final BackgroundLoop loop;
+  private final TransactionLog log;
+  private final Views views;
+  private final OutcomeWaiters waiters;
+  private final Predicate<TxId> isLocal;
+  private final Scheduler scheduler;
+  private final Duration interval;
+
+  OutcomeWatcher(
+      TransactionLog log,
+      Views views,
+      OutcomeWaiters waiters,
+      Predicate<TxId> isLocal,
+      Scheduler scheduler,
+      Duration interval) {
+    this.log = log;
+    this.views = views;
+    this.waiters = waiters;
+    this.isLocal = isLocal;
+    this.scheduler = scheduler;
+    this.interval = interval;
+    loop =
+        new BackgroundLoop(
+            "quorate-outcomes",
+            interval,
+            this::runOnce,
+            (failure, isFirst) -> Loggers.runtime().warn("outcomes not polled", failure));
+  }
+
+  void start() {
+    scheduler.start(loop, interval);
+  }
+
+  /** Returns a future for the outcome of a transaction that another process runs. */
+  OutcomeFuture watch(Outcome.Pending<byte[]> known) {
+    OutcomeFuture caller = new OutcomeFuture();
+    waiters.add(known.id(), caller);
+    waiters.remember(known);
+    if (loop.isClosed()) {
+      waiters.release(known.id());
+    }
+    return caller;
+  }
+
+  /** Stops polling, and completes the waiting callers with the last known standing. */
+  void close() {
+    loop.close();
+    waiters.releaseAll();
+  }
+
+  private Duration runOnce() {
+    long startNanos = scheduler.ticker().nanos();
+    // Later callers wait for the next round: their start may not have been validated yet.
+    Map<TxId, List<OutcomeFuture>> callers = waiters.snapshot(isLocal.negate());
+    seen.keySet().retainAll(callers.keySet());
+    List<TxId> all = List.copyOf(callers.keySet());
+    for (int from = 0; from < all.size() && !loop.isClosed(); from += BATCH_MAX) {
+      poll(all.subList(from, Math.min(all.size(), from + BATCH_MAX)))
+          .forEach(
+              outcome -> waiters.completeEach(outcome, requireNonNull(callers.get(outcome.id()))));
+    }
+    // However many callers wait, polling takes at most half of the time.
+    return Duration.ofNanos(Math.max(interval.toNanos(), scheduler.ticker().nanos() - startNanos));
+  }
+
+  /** Returns the outcomes that end a wait. */
+  private List<Outcome<byte[]>> poll(List<TxId> batch) {
+    Map<TxId, Integer> sequences;
+    try {
+      sequences = lastSequences(batch);
+    } catch (Throwable unavailable) {
+      return batch.stream().map(waiters::lastKnown).toList();
+    }
+    return batch.stream().flatMap(tx -> read(tx, sequences.get(tx)).stream()).toList();
+  }
+
+  private Optional<Outcome<byte[]>> read(TxId tx, @Nullable Integer seq) {
+    if (seq == null) {
+      return Optional.of(Views.unknown(tx));
+    }
+    if (seq.equals(seen.get(tx))) {
+      return Optional.empty();
+    }
+    try {
+      List<LogRecord> history = log.read(tx);
+      Outcome<byte[]> outcome = views.standing(tx, history).outcome();
+      if (outcome instanceof Outcome.Pending<byte[]> pending
+          && history.getLast().kind() != LogRecord.Kind.END) {
+        seen.put(tx, seq);
+        waiters.remember(pending);
+        return Optional.empty();
+      }
+      return Optional.of(outcome);
+    } catch (Throwable unreadable) {
+      return Optional.of(waiters.lastKnown(tx));
+    }
+  }
+
+  private Map<TxId, Integer> lastSequences(List<TxId> batch) {
+    return log.unwrapped() instanceof SharedLog shared
+        ? shared.lastSequences(batch)
+        : batch.stream()
+            .flatMap(tx -> log.head(tx).stream())
+            .collect(Collectors.toMap(TxHead::tx, TxHead::seq));
+  }
+}

@@ -1,0 +1,52 @@
+package io.quorate.core.internal.tx.host;
+
+import io.quorate.core.internal.concurrent.Scheduler;
+import io.quorate.core.internal.tx.engine.ThreadedPort;
+import io.quorate.core.time.Timers;
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.runtime.CoordinatorListener;
+import io.quorate.core.tx.runtime.CoordinatorState;
+import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.core.tx.runtime.RuntimePort;
+
+/** The environment of a coordinator. The defaults are those of production. */
+public interface Platform {
+  /** Returns the scheduler of the coordinator's background work. */
+  default Scheduler scheduler() {
+    return Scheduler.system();
+  }
+
+  /** Creates the port of an engine, or that of the host for {@link Epoch#NONE}. */
+  default RuntimePort newPort(Epoch epoch, RuntimeConfig config) {
+    return new ThreadedPort(Timers.system("quorate-timers-" + epoch.number()), config);
+  }
+
+  /**
+   * Runs a replica's first attempt to join its group, which may throw, now or later. Until then the
+   * replica is a standby, so a container can inject it before the steps' dependencies are ready.
+   */
+  default void whenReady(Runnable join) {
+    join.run();
+  }
+
+  /** Returns a configuration whose coordinator runs on this platform. */
+  default RuntimeConfig configure(RuntimeConfig config) {
+    return config.watchedBy(new Setting(this));
+  }
+
+  /** Returns the platform that was {@linkplain #configure configured}, or else the default one. */
+  static Platform of(RuntimeConfig config) {
+    for (CoordinatorListener listener : config.listeners()) {
+      if (listener instanceof Setting(Platform platform)) {
+        return platform;
+      }
+    }
+    return new Platform() {};
+  }
+
+  /** Carries a platform among the listeners, because a released record cannot gain a component. */
+  record Setting(Platform platform) implements CoordinatorListener {
+    @Override
+    public void on(CoordinatorState state) {}
+  }
+}

@@ -1,0 +1,59 @@
+package io.quorate.core.internal.tx.host;
+
+import io.quorate.core.internal.tx.engine.Views;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.JoinableLog;
+import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.SequenceConflictException;
+import io.quorate.core.tx.machine.TransactionProtocol;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Starts a transaction on a standby, by writing its first record for the log's holder. */
+record StandbyStart(JoinableLog log, Views views, OutcomeWatcher watcher) {
+  /**
+   * How far the log's time can be ahead in an instance that has opened it later than the holder.
+   */
+  private static final Duration SKEW = Duration.ofSeconds(2);
+
+  CompletableFuture<Outcome<byte[]>> run(
+      TransactionProtocol<?> protocol, TxId tx, byte[] input, Function<Instant, LogRecord> enlist) {
+    try {
+      Outcome<byte[]> known = Views.unknown(tx);
+      if (!submit(enlist)) {
+        List<LogRecord> history = log.read(tx);
+        Views.requireSame(protocol, tx, history, input);
+        known = views.standing(tx, history).outcome();
+      }
+      return known instanceof Outcome.Pending<byte[]> pending
+          ? watcher.watch(pending)
+          : CompletableFuture.completedFuture(known);
+    } catch (Throwable notBegun) {
+      return CompletableFuture.failedFuture(notBegun);
+    }
+  }
+
+  /** Returns false if the ID exists. */
+  private boolean submit(Function<Instant, LogRecord> enlist) {
+    Instant now = log.now();
+    LogRecord begin = enlist.apply(now);
+    try {
+      log.submit(
+          new LogRecord(
+              begin.tx(),
+              0,
+              begin.kind(),
+              begin.force(),
+              now.minus(SKEW),
+              begin.locks(),
+              begin.body()));
+      return true;
+    } catch (SequenceConflictException exists) {
+      return false;
+    }
+  }
+}

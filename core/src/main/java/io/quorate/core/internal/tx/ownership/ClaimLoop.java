@@ -1,0 +1,217 @@
+package io.quorate.core.internal.tx.ownership;
+
+import io.quorate.core.internal.concurrent.BackgroundLoop;
+import io.quorate.core.internal.concurrent.Scheduler;
+import io.quorate.core.internal.tx.Membership;
+import io.quorate.core.internal.tx.engine.Engine;
+import io.quorate.core.internal.tx.engine.Lifecycle;
+import io.quorate.core.internal.tx.engine.LiveTransaction;
+import io.quorate.core.internal.tx.engine.Loggers;
+import io.quorate.core.internal.tx.engine.Ownership;
+import io.quorate.core.internal.tx.engine.Protocols;
+import io.quorate.core.internal.tx.engine.Quarantine;
+import io.quorate.core.internal.tx.engine.ResumePoint;
+import io.quorate.core.time.Ticker;
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.FencedException;
+import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.log.TxHead;
+import io.quorate.core.tx.machine.Input;
+import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.machine.Standing;
+import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.core.tx.runtime.RuntimePort;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The {@link Ownership} of an equal replica. Each turn releases evicted transactions, exchanges
+ * requests, claims due work and removes dead members. It continues, without claiming, while the
+ * engine drains.
+ */
+final class ClaimLoop implements Ownership {
+
+  private static final int POLLS_PER_LEASE_MIN = 5;
+
+  private final TransactionLog log;
+  private final Protocols protocols;
+  private final Scheduler scheduler;
+  private final HealthReporter health;
+  private final Lifecycle lifecycle;
+  private final Quarantine quarantine;
+  private final Logger logger;
+  private final Duration lease;
+  private final Membership membership;
+  private final Duration interval;
+  private final Claims claims;
+  private final RequestSender sender;
+
+  private final FailureDetector detector;
+  private final Ticker ticker;
+  private final BackgroundLoop loop;
+
+  /**
+   * When to look for stranded transactions: after a failure, and once per lease for late commits.
+   */
+  private volatile long auditAtNanos;
+
+  ClaimLoop(
+      Tenure.Setup setup,
+      Engine engine,
+      RuntimePort port,
+      Membership membership,
+      Predicate<TxId> isPinned) {
+    this.membership = membership;
+    RuntimeConfig config = setup.config();
+    log = setup.log();
+    protocols = setup.protocols();
+    scheduler = setup.scheduler();
+    health = setup.health();
+    lifecycle = engine.lifecycle();
+    quarantine = engine.quarantine();
+    logger = Loggers.of(port);
+    lease = config.lease();
+    ticker = scheduler.ticker();
+    auditAtNanos = ticker.nanos();
+    interval =
+        Collections.min(List.of(config.pollInterval(), lease.dividedBy(POLLS_PER_LEASE_MIN)));
+    loop =
+        new BackgroundLoop(
+            "quorate-replica-" + membership.epoch().number(),
+            interval,
+            this::runOnce,
+            this::onFailure);
+    claims = new Claims(log, config, engine, port, membership, isPinned, loop::nudge);
+    sender = new RequestSender(log, config, engine.views(), lifecycle, port, membership);
+    detector = new FailureDetector(interval);
+  }
+
+  @Override
+  public void start() {
+    scheduler.start(loop, Duration.ZERO);
+  }
+
+  private Duration runOnce() {
+    try {
+      turn();
+      health.onSuccess(HealthReporter.Part.RECOVERY);
+    } catch (FencedException fenced) {
+      lifecycle.fenced(fenced);
+    }
+    return interval;
+  }
+
+  private void onFailure(Throwable failure, boolean isFirst) {
+    detector.reset();
+    auditAtNanos = ticker.nanos();
+    health.onFailure(HealthReporter.Part.RECOVERY, failure);
+    logger.debug("replica poll failed", failure);
+  }
+
+  private void turn() throws FencedException {
+    if (ticker.nanos() - auditAtNanos >= 0) {
+      auditAtNanos = ticker.nanos() + lease.toNanos();
+      if (!claims.recoverStranded()) {
+        auditAtNanos = ticker.nanos();
+      }
+    }
+    claims.respondAndRelease();
+    sender.write();
+    Membership.Poll poll = claims.poll();
+    poll.responses().forEach(sender::onResponse);
+    for (Membership.Peer peer : detector.observe(poll.peers(), ticker.nanos())) {
+      if (membership.remove(peer)) {
+        logger.warn(
+            "replica removed member={} owner={} lease={}",
+            peer.number(),
+            peer.owner(),
+            peer.lease());
+        nudge();
+      }
+    }
+  }
+
+  @Override
+  public void nudge() {
+    loop.nudge();
+  }
+
+  @Override
+  public void stop() {
+    if (lifecycle.isStopped()) {
+      loop.close();
+      sender.abandonAllIfStopped();
+    }
+  }
+
+  @Override
+  public void awaitStopped(Duration timeout) {
+    scheduler.awaitStopped(loop, timeout);
+  }
+
+  @Override
+  public Epoch epochForNew() {
+    return membership.newestEpoch();
+  }
+
+  @Override
+  public boolean isFenced(long epoch) {
+    return membership.isFenced(epoch);
+  }
+
+  @Override
+  public boolean isOfAnotherKind(ProtocolId id) {
+    return !protocols.families().contains(id.family());
+  }
+
+  @Override
+  public @Nullable String quarantineReason(TxId tx) {
+    return quarantine.why(tx);
+  }
+
+  @Override
+  public boolean forward(
+      TxId tx, Function<Instant, Input> input, CompletableFuture<Standing> result) {
+    TxHead head = log.head(tx).orElse(null);
+    if (head == null || head.status() == TxHead.Status.ENDED) {
+      return false;
+    }
+    sender.add(head, input.apply(log.now()), result);
+    nudge();
+    return true;
+  }
+
+  @Override
+  public boolean load(TxId tx, Consumer<LiveTransaction<?>> onLoaded) {
+    return claims.loadEnded(tx, onLoaded);
+  }
+
+  @Override
+  public Optional<ResumePoint> reload(TxId tx) {
+    return Optional.empty();
+  }
+
+  @Override
+  public void retryLater(TxId tx) {
+    if (quarantine.contains(tx)) {
+      claims.retry(tx);
+    } else {
+      auditAtNanos = ticker.nanos();
+    }
+  }
+
+  @Override
+  public void onEvicted(LiveTransaction<?> transaction) {
+    claims.onEvicted(transaction);
+  }
+}

@@ -1,0 +1,289 @@
+package io.quorate.core.internal.tx.ownership;
+
+import io.quorate.core.internal.tx.Membership;
+import io.quorate.core.internal.tx.Membership.Candidate;
+import io.quorate.core.internal.tx.Membership.Claim;
+import io.quorate.core.internal.tx.Membership.Held;
+import io.quorate.core.internal.tx.Membership.Message;
+import io.quorate.core.internal.tx.engine.Engine;
+import io.quorate.core.internal.tx.engine.LiveTable;
+import io.quorate.core.internal.tx.engine.LiveTransaction;
+import io.quorate.core.internal.tx.engine.Loggers;
+import io.quorate.core.internal.tx.engine.Protocols;
+import io.quorate.core.internal.tx.engine.Quarantine;
+import io.quorate.core.internal.tx.engine.ResumePoint;
+import io.quorate.core.internal.tx.engine.TransactionEvents;
+import io.quorate.core.internal.tx.engine.Views;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.FencedException;
+import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.machine.TransactionProtocol;
+import io.quorate.core.tx.machine.UnreadableHistoryException;
+import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.core.tx.runtime.RuntimePort;
+import io.quorate.core.tx.runtime.SetAsideTransaction;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+
+/**
+ * Keeps the transactions that a replica owns in the log equal to those in its memory: it loads what
+ * it claims and releases what is evicted. Only the claim loop claims and releases, so the two never
+ * overlap.
+ */
+final class Claims {
+
+  /** Keeps the result of a claim small enough to be sent without waiting for the client. */
+  private static final int BATCH_MAX = 256;
+
+  private final TransactionLog log;
+  private final RuntimeConfig config;
+  private final Engine engine;
+  private final LiveTable table;
+  private final Quarantine quarantine;
+  private final Protocols protocols;
+  private final Views views;
+  private final TransactionEvents events;
+  private final Logger logger;
+  private final Runnable nudge;
+  private final Membership membership;
+  private final RequestReceiver receiver;
+  private final RecoverySlots slots;
+  private final Predicate<TxId> isPinned;
+  private final Set<ProtocolId> unknownProtocols = new HashSet<>();
+  private final Map<TxId, Held> releases = new ConcurrentHashMap<>();
+
+  /** Quarantined transactions whose backoff has elapsed. */
+  private final Set<TxId> retries = ConcurrentHashMap.newKeySet();
+
+  /** Pinned transactions to load again, which takes a claim from this member itself. */
+  private final Map<TxId, Candidate> reclaims = new HashMap<>();
+
+  /** The transactions that the previous search found owned but not in memory. */
+  private Set<Held> missing = Set.of();
+
+  private volatile boolean hasBacklog;
+
+  Claims(
+      TransactionLog log,
+      RuntimeConfig config,
+      Engine engine,
+      RuntimePort port,
+      Membership membership,
+      Predicate<TxId> isPinned,
+      Runnable nudge) {
+    this.log = log;
+    this.config = config;
+    this.engine = engine;
+    this.membership = membership;
+    this.isPinned = isPinned;
+    this.nudge = nudge;
+    table = engine.live();
+    quarantine = engine.quarantine();
+    protocols = engine.protocols();
+    views = engine.views();
+    events = engine.events();
+    logger = Loggers.of(port);
+    receiver = new RequestReceiver(log, membership, nudge);
+    slots = new RecoverySlots(port, config.recoveriesMax(), this::nudgeIfWorthwhile);
+  }
+
+  void onEvicted(LiveTransaction<?> evicted) {
+    if (evicted.isUnfinished() && !isPinned.test(evicted.tx())) {
+      events.onHandover(evicted.tx());
+      releases.put(
+          evicted.tx(),
+          new Held(evicted.tx(), evicted.epoch().number(), evicted.isHistoryComplete()));
+    }
+    nudgeIfWorthwhile();
+  }
+
+  void retry(TxId tx) {
+    retries.add(tx);
+  }
+
+  private int capacity() {
+    return Math.clamp(engine.freeCapacity(), 0, Math.min(BATCH_MAX, slots.free()));
+  }
+
+  /** Claims commit one after another, so a backlog is claimed in at least half-full batches. */
+  private void nudgeIfWorthwhile() {
+    if (hasBacklog
+        && 2 * capacity()
+            >= Math.min(BATCH_MAX, Math.min(config.recoveriesMax(), config.liveMax()))) {
+      nudge.run();
+    }
+  }
+
+  /**
+   * Finds transactions that are owned but not in memory, for example because the response to their
+   * claim was lost. One must be missing twice, since a healthy one may be about to enter memory.
+   *
+   * @return false if the search must be repeated in the next turn
+   */
+  boolean recoverStranded() {
+    Set<Held> unconfirmed = new HashSet<>();
+    for (Held held : membership.held()) {
+      LiveTransaction<?> live = table.get(held.tx());
+      if (live == null && missing.contains(held)) {
+        recover(held);
+      } else if (live == null || live.firstRecord() == null) {
+        unconfirmed.add(held);
+      }
+    }
+    missing = unconfirmed;
+    return missing.isEmpty();
+  }
+
+  private void recover(Held held) {
+    TxId tx = held.tx();
+    if (!isPinned.test(tx)) {
+      releases.putIfAbsent(tx, held);
+    } else if (!quarantine.contains(tx)) {
+      reclaims.put(tx, new Candidate(tx, null, membership.epoch().number(), held.token(), false));
+    }
+  }
+
+  /** Responds first, so that the next owner does not receive the same requests. */
+  void respondAndRelease() {
+    List<Held> evicted = List.copyOf(releases.values());
+    receiver.write();
+    if (!evicted.isEmpty()) {
+      membership.flush();
+      membership.release(evicted);
+      for (Held held : evicted) {
+        releases.remove(held.tx(), held);
+        if (!quarantine.contains(held.tx())) {
+          quarantine.forget(held.tx()); // It may end on another replica.
+        }
+      }
+    }
+  }
+
+  /** Polls the log, and claims the transactions that are due or have a request. */
+  Membership.Poll poll() throws FencedException {
+    Set<TxId> retried = Set.copyOf(retries);
+    List<TxId> skipped =
+        quarantine.list(null, Integer.MAX_VALUE).stream()
+            .map(SetAsideTransaction::tx)
+            .filter(tx -> !retried.contains(tx))
+            .toList();
+    int limit = capacity();
+    Membership.Poll poll = membership.poll(new Membership.Filter(limit, unknownProtocols, skipped));
+    Map<TxId, Candidate> wanted = new LinkedHashMap<>();
+    poll.due().stream().filter(this::canRun).forEach(due -> wanted.put(due.tx(), due));
+    for (Message message : poll.requests()) {
+      if (receiver.isNew(message) && !deliverWithoutClaim(message) && canRun(message.target())) {
+        wanted.put(message.target().tx(), message.target());
+      }
+    }
+    if (!reclaims.isEmpty()) {
+      membership.flush();
+      wanted.putAll(reclaims);
+      reclaims.clear();
+    }
+    boolean isDraining = !engine.lifecycle().isRunning();
+    if (!wanted.isEmpty() && !isDraining) {
+      membership.claim(wanted.values()).forEach(claim -> resume(claim, poll.requests()));
+    }
+    hasBacklog = poll.due().size() == limit && !isDraining;
+    for (TxId tx : retried) {
+      if (!hasBacklog && !wanted.containsKey(tx) && retries.remove(tx)) {
+        quarantine.forget(tx); // Another replica has continued it.
+      }
+    }
+    nudgeIfWorthwhile();
+    return poll;
+  }
+
+  private boolean canRun(Candidate candidate) {
+    ProtocolId id = candidate.protocol();
+    if (id == null || protocols.reads(id)) {
+      return true;
+    }
+    if (unknownProtocols.add(id) && protocols.families().contains(id.family())) {
+      logger.warn("definition left to other replicas definition={} tx={}", id, candidate.tx());
+    }
+    return false;
+  }
+
+  /** Returns false if the transaction has to be claimed first. */
+  private boolean deliverWithoutClaim(Message message) {
+    Candidate target = message.target();
+    if (target.hasEnded()) {
+      return loadEnded(target.tx(), live -> receiver.deliver(message, live));
+    }
+    if (target.holder() != membership.epoch().number()) {
+      return false;
+    }
+    LiveTransaction<?> live = table.get(target.tx());
+    if (live == null) {
+      recover(new Held(target.tx(), target.token(), false));
+      nudge.run();
+    } else {
+      receiver.deliver(message, live);
+    }
+    return true;
+  }
+
+  /** Loads a transaction if it has ended, which needs no claim because nothing can be appended. */
+  boolean loadEnded(TxId tx, Consumer<LiveTransaction<?>> onLoaded) {
+    List<LogRecord> history = log.read(tx);
+    if (history.isEmpty() || history.getLast().kind() != LogRecord.Kind.END) {
+      return false;
+    }
+    ResumePoint point = new ResumePoint(history, membership.epoch(), false, false);
+    try {
+      admit(engine.resuming(views.reader(history), point, () -> {}), onLoaded);
+      return true;
+    } catch (UnreadableHistoryException ofAnotherKind) {
+      return false;
+    }
+  }
+
+  private void resume(Claim claim, List<Message> requests) {
+    TxId tx = claim.tx();
+    retries.remove(tx);
+    List<Message> messages =
+        requests.stream().filter(each -> each.target().tx().equals(tx)).toList();
+    try {
+      // Reading a damaged history again throws the exception that describes the damage.
+      List<LogRecord> history = claim.history().isEmpty() ? log.read(tx) : claim.history();
+      TransactionProtocol<?> protocol = views.reader(history);
+      ResumePoint point =
+          new ResumePoint(history, claim.epoch(), claim.afterCrash(), claim.isSuspect());
+      Runnable onIdle = messages.isEmpty() && slots.free() > 0 ? slots.acquire() : () -> {};
+      admit(
+          engine.resuming(protocol, point, onIdle),
+          live -> messages.forEach(message -> receiver.deliver(message, live)));
+    } catch (Throwable unreadable) {
+      events.onFailure(tx, unreadable);
+      releases.put(tx, new Held(tx, claim.epoch().number(), !claim.afterCrash()));
+    }
+  }
+
+  /** Replaces any instance with the same ID, which is a repeated start or has an older token. */
+  private void admit(LiveTransaction<?> loaded, Consumer<LiveTransaction<?>> onLoaded) {
+    LiveTransaction<?> stale = table.putIfAbsent(loaded);
+    if (stale == null) {
+      onLoaded.accept(loaded);
+      loaded.runAsync(RuntimePort.Context.DETACHED);
+    } else {
+      Runnable replace =
+          () -> {
+            stale.evict();
+            admit(loaded, onLoaded);
+          };
+      stale.submit(replace::run, replace);
+    }
+  }
+}

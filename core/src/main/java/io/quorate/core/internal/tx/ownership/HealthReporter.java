@@ -1,0 +1,22 @@
+package io.quorate.core.internal.tx.ownership;
+
+import io.quorate.core.tx.runtime.CoordinatorStoppedException;
+
+/** Receives the results of the background requests to a log. Thread-safe. */
+public interface HealthReporter {
+  /** The parts of a coordinator that call the log periodically. */
+  enum Part {
+    ACQUISITION,
+    RECOVERY,
+    LEASE
+  }
+
+  /** Reports a failed request. */
+  void onFailure(Part part, Throwable cause);
+
+  /** Reports a successful request, and returns whether this part's previous one had failed. */
+  boolean onSuccess(Part part);
+
+  /** Reports that the engine has stopped, because it was fenced or closed. */
+  void onEngineStopped(CoordinatorStoppedException cause);
+}

@@ -1,0 +1,284 @@
+package io.quorate.core.internal.tx.ownership;
+
+import io.quorate.core.internal.concurrent.BackgroundLoop;
+import io.quorate.core.internal.concurrent.Scheduler;
+import io.quorate.core.internal.tx.engine.Engine;
+import io.quorate.core.internal.tx.engine.LiveTransaction;
+import io.quorate.core.internal.tx.engine.Loggers;
+import io.quorate.core.internal.tx.engine.Ownership;
+import io.quorate.core.internal.tx.engine.Quarantine;
+import io.quorate.core.internal.tx.engine.ResumePoint;
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.FencedException;
+import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.log.TxHead;
+import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.core.tx.runtime.RuntimePort;
+import io.quorate.core.tx.runtime.SetAsideTransaction;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Loads transactions that are due and continues them: after a restart all that the previous process
+ * was working on, and at any time those that wait for their next attempt or were added by other
+ * processes. It loads only while fewer than {@link RuntimeConfig#liveMax} are in memory.
+ *
+ * <p>A transaction that cannot be loaded, because its definition is not registered, its records do
+ * not fit or reading them fails, is skipped and logged ({@link Quarantine}), and retried at growing
+ * intervals or when a request for it comes; other transactions continue. Nothing but a newer epoch
+ * or {@link #stop} ends the loop.
+ */
+public final class RecoveryLoop implements Ownership {
+  private static final int PAGE_SIZE = 10_000;
+
+  private final TransactionLog log;
+  private final RuntimeConfig config;
+  private final Scheduler scheduler;
+  private final HealthReporter health;
+  private final Engine engine;
+  private final RuntimePort port;
+  private final SharedEpoch shared;
+  private final Epoch epoch;
+  private final Quarantine quarantine;
+  private final RecoverySlots slots;
+  private final Semaphore evictions = new Semaphore(0);
+  private final Set<TxId> retries = ConcurrentHashMap.newKeySet();
+  private final TransactionLoader loader;
+  private final Logger logger;
+  private final BackgroundLoop loop;
+  private volatile boolean awaitsCapacity;
+
+  /**
+   * Whether to look for the transactions of a closed engine of this epoch, which the log does not
+   * report as due.
+   */
+  private volatile boolean adopts;
+
+  RecoveryLoop(Tenure.Setup setup, Engine engine, RuntimePort port, SharedEpoch shared) {
+    this.engine = engine;
+    this.port = port;
+    this.shared = shared;
+    log = setup.log();
+    config = setup.config();
+    scheduler = setup.scheduler();
+    health = setup.health();
+    epoch = engine.epoch();
+    quarantine = engine.quarantine();
+    slots = new RecoverySlots(port, config.recoveriesMax(), () -> {});
+    loader = new TransactionLoader(log, engine, shared);
+    logger = Loggers.recovery(port);
+    loop =
+        new BackgroundLoop(
+            "quorate-recovery-" + epoch.number(),
+            config.pollInterval(),
+            this::runOnce,
+            this::onFailure);
+    adopts = shared.hasServed(setup.protocols().families());
+  }
+
+  @Override
+  public void start() {
+    for (Engine other : shared.members()) {
+      for (SetAsideTransaction skipped : other.quarantine().list(null, Integer.MAX_VALUE)) {
+        other.ownership().retryLater(skipped.tx());
+      }
+    }
+    if (adopts) {
+      // LAZY first records become visible later.
+      port.after(config.lease(), () -> adopts = true);
+    }
+    scheduler.start(loop, Duration.ZERO);
+  }
+
+  @Override
+  public void nudge() {
+    loop.nudge();
+  }
+
+  @Override
+  public void onEvicted(LiveTransaction<?> transaction) {
+    if (awaitsCapacity) {
+      evictions.release();
+    }
+  }
+
+  /** Waits until another transaction fits into memory; returns false once stopped. */
+  private boolean awaitCapacity() {
+    awaitsCapacity = true;
+    while (!loop.isClosed() && engine.freeCapacity() <= 0) {
+      evictions.acquireUninterruptibly();
+      evictions.drainPermits();
+    }
+    awaitsCapacity = false;
+    return !loop.isClosed();
+  }
+
+  @Override
+  public Epoch epochForNew() {
+    return epoch;
+  }
+
+  @Override
+  public boolean load(TxId tx, Consumer<LiveTransaction<?>> onLoaded) {
+    return loader.loadForRequest(tx, onLoaded);
+  }
+
+  @Override
+  public Optional<ResumePoint> reload(TxId tx) {
+    return loader.read(tx);
+  }
+
+  @Override
+  public void retryLater(TxId tx) {
+    retries.add(tx);
+  }
+
+  @Override
+  public boolean isFenced(long number) {
+    return number < epoch.number();
+  }
+
+  @Override
+  public boolean isOfAnotherKind(ProtocolId id) {
+    return !shared.of(id.family()).orElse(engine).equals(engine);
+  }
+
+  @Override
+  public @Nullable String quarantineReason(TxId tx) {
+    return shared.quarantineReason(tx);
+  }
+
+  @Override
+  public void stop() {
+    loop.close();
+    evictions.release();
+  }
+
+  @Override
+  public void awaitStopped(Duration timeout) {
+    scheduler.awaitStopped(loop, timeout);
+  }
+
+  private Duration runOnce() {
+    try {
+      boolean hasBacklog = poll();
+      if (health.onSuccess(HealthReporter.Part.RECOVERY)) {
+        quarantine.onLogAvailable();
+      }
+      return hasBacklog ? Duration.ZERO : config.pollInterval();
+    } catch (FencedException fenced) {
+      engine.lifecycle().fenced(fenced);
+      return config.pollInterval();
+    }
+  }
+
+  private void onFailure(Throwable failure, boolean isFirst) {
+    health.onFailure(HealthReporter.Part.RECOVERY, failure);
+    logger.debug("recovery poll failed", failure);
+  }
+
+  /** Resumes the transactions that are due; returns whether another poll would find more. */
+  public boolean poll() throws FencedException {
+    if (adopts) {
+      adopt();
+      adopts = false;
+    }
+    for (TxId tx : List.copyOf(retries)) {
+      if (!awaitCapacity()) {
+        return false;
+      }
+      retryIfScheduled(tx);
+    }
+    int limit = config.recoveriesMax() * 4;
+    int limitMax = limit;
+    for (Engine member : shared.members()) {
+      limitMax += member.quarantine().sizeMax() + retriesOf(member).size() + member.live().size();
+    }
+    for (; ; ) {
+      List<TxHead> due = log.due(epoch, limit);
+      int resumed = resumeAll(due);
+      boolean more = due.size() == limit;
+      if (resumed > 0 || !more || limit >= limitMax) {
+        return resumed > 0 && more;
+      }
+      // All of these are in progress or skipped: further due transactions come after them.
+      limit = Math.min(limitMax, 2 * limit);
+    }
+  }
+
+  private void adopt() throws FencedException {
+    Set<TxHead.Status> open = Set.of(TxHead.Status.OPEN);
+    List<TxHead> page = log.list(open, null, PAGE_SIZE);
+    while (!page.isEmpty()) {
+      int unused = resumeAll(page.stream().filter(head -> head.due() == null).toList());
+      page = log.list(open, page.getLast().tx(), PAGE_SIZE);
+    }
+  }
+
+  private boolean isKnown(TxId tx) {
+    return shared.members().stream()
+        .anyMatch(
+            member ->
+                member.live().contains(tx)
+                    || member.quarantine().contains(tx)
+                    || retriesOf(member).contains(tx));
+  }
+
+  private static Set<TxId> retriesOf(Engine member) {
+    return member.ownership() instanceof RecoveryLoop other ? other.retries : Set.of();
+  }
+
+  /** Resumes a transaction if {@link #retryLater} was called for it. */
+  public void retryIfScheduled(TxId tx) throws FencedException {
+    if (retries.remove(tx)) {
+      resume(tx, null);
+    }
+  }
+
+  private int resumeAll(List<TxHead> due) throws FencedException {
+    int resumed = 0;
+    for (TxHead head : due) {
+      if (loop.isClosed()) {
+        return 0;
+      }
+      if (!isKnown(head.tx()) && awaitCapacity()) {
+        resume(head.tx(), head);
+        resumed++;
+      }
+    }
+    return resumed;
+  }
+
+  /** Loads a transaction, or skips it, so that its failure does not affect the next one. */
+  public void resume(TxId tx, @Nullable TxHead head) throws FencedException {
+    Runnable release = slots.acquire();
+    boolean handed = false;
+    try {
+      loader.loadDue(tx, head, release);
+      handed = true;
+    } catch (LogUnavailableException unavailable) {
+      if (quarantine.put(tx, unavailable.toString(), true)) {
+        logger.warn("transaction not read tx={} cause={}", tx, unavailable.toString());
+      }
+      // Either this transaction or the log has failed: if the next query for due transactions fails
+      // too, it is the log, and the poll ends.
+      var unused = log.due(epoch, 1);
+    } catch (Throwable broken) {
+      engine.events().onFailure(tx, broken);
+    } finally {
+      if (!handed) {
+        release.run();
+      }
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.quorate.core.internal.tx.ownership;
+
+import io.quorate.core.internal.tx.Membership;
+import io.quorate.core.internal.tx.engine.Lifecycle;
+import io.quorate.core.internal.tx.engine.Views;
+import io.quorate.core.time.Timers;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.IndeterminateException;
+import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.log.TxHead;
+import io.quorate.core.tx.machine.Input;
+import io.quorate.core.tx.machine.Standing;
+import io.quorate.core.tx.runtime.CoordinatorStoppedException;
+import io.quorate.core.tx.runtime.OverloadedException;
+import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.core.tx.runtime.RuntimePort;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/**
+ * Sends requests for transactions that are not in this replica's memory, and completes their
+ * callers. Any thread may add a request; only the claim loop accesses the database.
+ */
+final class RequestSender {
+  private record Outgoing(TxId tx, byte[] body, CompletableFuture<Standing> result) {}
+
+  private final TransactionLog log;
+  private final RuntimeConfig config;
+  private final Views views;
+  private final Lifecycle lifecycle;
+  private final RuntimePort port;
+  private final Membership membership;
+  private final Duration timeout;
+  private final AtomicLong lastId = new AtomicLong();
+  private final Map<Long, Outgoing> open = new ConcurrentHashMap<>();
+  private final Queue<Long> unsent = new ConcurrentLinkedQueue<>();
+  private final Set<Long> finished = ConcurrentHashMap.newKeySet();
+
+  RequestSender(
+      TransactionLog log,
+      RuntimeConfig config,
+      Views views,
+      Lifecycle lifecycle,
+      RuntimePort port,
+      Membership membership) {
+    this.log = log;
+    this.config = config;
+    this.views = views;
+    this.lifecycle = lifecycle;
+    this.port = port;
+    this.membership = membership;
+    // Long enough for an owner that drains, or that dies and is replaced.
+    timeout = config.lease().multipliedBy(3).plus(config.closeWait());
+  }
+
+  void add(TxHead head, Input input, CompletableFuture<Standing> result) {
+    if (open.size() >= config.liveMax()) {
+      throw new OverloadedException(head.tx(), config.liveMax());
+    }
+    long id = lastId.incrementAndGet();
+    open.put(
+        id,
+        new Outgoing(
+            head.tx(), InboxCodec.encode(new InboxCodec.Request(head.seq(), input)), result));
+    unsent.add(id);
+    Timers.Timer timer =
+        port.after(
+            timeout,
+            () ->
+                abandon(
+                    id,
+                    new TimeoutException(
+                        "no response within "
+                            + timeout
+                            + " (expected: a running replica that can load it)")));
+    var unused = result.whenComplete((standing, failure) -> timer.cancel());
+    abandonAllIfStopped();
+  }
+
+  /** Inserts new requests and deletes finished ones. */
+  void write() {
+    for (int left = unsent.size(); left > 0; left--) {
+      long id = unsent.element();
+      Outgoing request = open.get(id);
+      if (request != null) {
+        membership.send(id, request.tx(), request.body());
+      }
+      unsent.remove();
+    }
+    if (!finished.isEmpty()) {
+      Set<Long> ids = Set.copyOf(finished);
+      membership.delete(ids);
+      finished.removeAll(ids);
+    }
+  }
+
+  void onResponse(long id, byte[] response) {
+    finish(
+        id,
+        tx -> {
+          InboxCodec.requireApplied(response);
+          return views.standing(tx, log.read(tx));
+        });
+  }
+
+  void abandonAllIfStopped() {
+    CoordinatorStoppedException stopped = lifecycle.stopCause();
+    if (stopped != null) {
+      open.keySet().forEach(id -> abandon(id, stopped));
+    }
+  }
+
+  private void abandon(long id, Exception cause) {
+    finish(
+        id,
+        tx -> {
+          throw new IndeterminateException(
+              "the request for transaction %s may or may not have been applied: %s"
+                  .formatted(tx, cause.getMessage()),
+              cause);
+        });
+  }
+
+  private void finish(long id, Function<TxId, Standing> standing) {
+    finished.add(id);
+    Outgoing request = open.remove(id);
+    if (request != null) {
+      port.execute(
+          RuntimePort.Context.DETACHED,
+          () -> {
+            try {
+              request.result().complete(standing.apply(request.tx()));
+            } catch (Throwable failure) {
+              request.result().completeExceptionally(failure);
+            }
+          });
+    }
+  }
+}

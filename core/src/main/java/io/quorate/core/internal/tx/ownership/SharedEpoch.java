@@ -1,0 +1,250 @@
+package io.quorate.core.internal.tx.ownership;
+
+import io.quorate.core.internal.tx.engine.Engine;
+import io.quorate.core.internal.tx.engine.Protocols;
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.EpochHeldException;
+import io.quorate.core.tx.log.FencedException;
+import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.machine.TransactionProtocol;
+import io.quorate.core.tx.runtime.RuntimeConfig;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An epoch, and the engines of this JVM that write under it: one for each family of protocols. The
+ * last one that leaves releases the log. Thread-safe.
+ */
+public final class SharedEpoch {
+  /**
+   * Coordinators are opened without knowing of each other, so only the JVM can bring them together.
+   */
+  private static final Set<SharedEpoch> OPEN = ConcurrentHashMap.newKeySet();
+
+  /** Guards {@link #OPEN} and the users of each; never held while a log is called. */
+  private static final ReentrantLock USERS = new ReentrantLock();
+
+  private final TransactionLog storage;
+  private final String owner;
+  private final ReentrantLock joining = new ReentrantLock();
+  private final List<Engine> members = new CopyOnWriteArrayList<>();
+
+  /** The families that have written under the epoch. */
+  private final Set<String> families = new HashSet<>();
+
+  private volatile Epoch epoch = Epoch.NONE;
+  private volatile Duration lease = Duration.ZERO;
+  private volatile boolean isOver;
+
+  /** Members, and callers that are about to become one. */
+  private int users;
+
+  private SharedEpoch(TransactionLog storage, String owner) {
+    this.storage = storage;
+    this.owner = owner;
+  }
+
+  /**
+   * Adds an engine to the coordinators that are open on a log, or tries once to acquire the log.
+   *
+   * @throws IllegalStateException when a coordinator of this JVM would be stopped by accident
+   */
+  static Tenure join(Tenure.Setup setup, Function<SharedEpoch, Tenure> make)
+      throws EpochHeldException {
+    TransactionLog log = setup.log();
+    RuntimeConfig config = setup.config();
+    while (true) {
+      SharedEpoch shared = use(log.unwrapped(), config);
+      Tenure tenure = null;
+      shared.joining.lock();
+      try {
+        if (shared.admits(log, setup.protocols().families(), config)) {
+          tenure = make.apply(shared);
+          return tenure;
+        }
+        shared.isOver = true;
+      } finally {
+        shared.joining.unlock();
+        if (tenure == null) {
+          shared.unuse(setup);
+        }
+      }
+    }
+  }
+
+  /** Wraps an epoch that the caller has acquired, and that no other coordinator can join. */
+  static SharedEpoch standalone(Tenure.Setup setup, Epoch epoch) {
+    SharedEpoch shared = new SharedEpoch(setup.log(), epoch.owner());
+    shared.epoch = epoch;
+    shared.lease = setup.config().lease();
+    shared.users = 1;
+    return shared;
+  }
+
+  /** Registers the engine of the tenure that is being created. */
+  void add(Engine engine) {
+    families.addAll(engine.protocols().families());
+    members.add(engine);
+  }
+
+  /** Returns these protocols and those of the other running engines. */
+  Collection<TransactionProtocol<?>> protocolsWith(Protocols own) {
+    List<TransactionProtocol<?>> all = new ArrayList<>(own.all());
+    for (Engine member : members) {
+      if (!member.protocols().equals(own) && !member.lifecycle().isStopped()) {
+        all.addAll(member.protocols().all());
+      }
+    }
+    return all;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A log is a resource, not a value.
+  private static SharedEpoch use(TransactionLog storage, RuntimeConfig config) {
+    USERS.lock();
+    try {
+      SharedEpoch shared =
+          OPEN.stream()
+              .filter(each -> each.storage == storage && !each.isOver)
+              .findAny()
+              .orElseGet(() -> new SharedEpoch(storage, ownerFor(config)));
+      OPEN.add(shared);
+      shared.users++;
+      return shared;
+    } finally {
+      USERS.unlock();
+    }
+  }
+
+  /** Two log objects may lead to one database: under one name each would take it from the other. */
+  private static String ownerFor(RuntimeConfig config) {
+    Set<String> taken = OPEN.stream().map(each -> each.owner).collect(Collectors.toSet());
+    String name = config.owner();
+    for (int number = 2; isDefault(config) && taken.contains(name); number++) {
+      name = config.owner() + "/" + number;
+      name = name.substring(Math.max(0, name.length() - Epoch.OWNER_LENGTH_MAX));
+    }
+    return name;
+  }
+
+  private static boolean isDefault(RuntimeConfig config) {
+    return config.owner().equals(RuntimeConfig.defaults().owner());
+  }
+
+  /**
+   * Returns whether the holder is an open coordinator of this JVM that was not meant to be waited
+   * for.
+   */
+  public static boolean isHeldHere(EpochHeldException held, RuntimeConfig config) {
+    return isDefault(config)
+        && held.holder().startsWith(config.owner())
+        && OPEN.stream().anyMatch(each -> each.epoch.owner().equals(held.holder()));
+  }
+
+  /** Returns whether coordinators of other kinds hold this very log object alone. */
+  @SuppressWarnings("ReferenceEquality") // A log is a resource, not a value.
+  public static boolean isHeldByOtherKinds(TransactionLog log, Set<String> families) {
+    return OPEN.stream()
+        .filter(each -> each.storage == log.unwrapped() && !each.members.isEmpty())
+        .anyMatch(each -> families.stream().allMatch(family -> each.of(family).isEmpty()));
+  }
+
+  /** False where a new epoch is needed. */
+  private boolean admits(TransactionLog log, Set<String> wanted, RuntimeConfig config)
+      throws EpochHeldException {
+    if (isOver) {
+      return false;
+    }
+    if (epoch.equals(Epoch.NONE)) {
+      epoch = log.acquire(owner, config.lease());
+      lease = config.lease();
+      return true;
+    }
+    try {
+      log.renew(epoch);
+    } catch (FencedException replaced) {
+      return false;
+    }
+    if (wanted.stream().allMatch(family -> of(family).isEmpty())) {
+      return members.stream().anyMatch(member -> !member.lifecycle().isStopped());
+    }
+    if (isDefault(config)) {
+      throw new IllegalStateException(
+          "log: has an open coordinator for %s (expected: one of each kind; register all definitions with it, close it first, or use another log)"
+              .formatted(wanted));
+    }
+    return false; // A named owner takes over on purpose.
+  }
+
+  Epoch epoch() {
+    return epoch;
+  }
+
+  /** The length of the lease, which the first member has chosen. */
+  Duration lease() {
+    return lease;
+  }
+
+  /** Whether an earlier engine has written for one of these families; for one that is joining. */
+  boolean hasServed(Set<String> wanted) {
+    return !Collections.disjoint(families, wanted);
+  }
+
+  List<Engine> members() {
+    return members;
+  }
+
+  /** Returns the engine of a family, unless it has stopped. */
+  Optional<Engine> of(String family) {
+    return members.stream()
+        .filter(
+            member ->
+                member.protocols().families().contains(family) && !member.lifecycle().isStopped())
+        .findAny();
+  }
+
+  /** Returns why one of the engines skips a transaction, or {@code null} if none does. */
+  @Nullable String quarantineReason(TxId tx) {
+    return members.stream()
+        .map(member -> member.quarantine().why(tx))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Removes an engine, and releases the log after the last. Idempotent. */
+  void leave(Engine engine, Tenure.Setup setup) {
+    if (members.remove(engine)) {
+      unuse(setup);
+    }
+  }
+
+  private void unuse(Tenure.Setup setup) {
+    boolean isLast;
+    USERS.lock();
+    try {
+      isLast = --users == 0;
+      if (isLast) {
+        OPEN.remove(this);
+      }
+    } finally {
+      USERS.unlock();
+    }
+    if (isLast && !epoch.equals(Epoch.NONE)) {
+      setup.release(epoch);
+    }
+  }
+}
