@@ -8,8 +8,10 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class ArchitectureTest {
   private static final String MAIN = "target/classes";
   private static final String TESTS = "target/test-classes";
+  private static final String RUNTIME = "io.quorate.core.tx.runtime";
+
+  /** The packages of a coordinator, from the top. */
+  private static final List<String> LAYERS =
+      Stream.of("host", "admin", "ownership", "engine")
+          .map(name -> "io.quorate.core.internal.tx." + name)
+          .toList();
 
   private final JavaClasses main = imported(House.modules(), MAIN);
   private final JavaClasses published = within(main, House.published());
@@ -111,6 +120,33 @@ final class ArchitectureTest {
     assertThat(ClassRules.arrows(classes, House.ARROWS))
         .extracting(Finding::where)
         .containsExactly("io.quorate.core.x.A");
+  }
+
+  @Test
+  void the_packages_of_a_coordinator_depend_only_on_those_below_them() {
+    List<String> above = new ArrayList<>();
+    for (String facade : List.of("TransactionRuntime", "RuntimeHandle", "Operator")) {
+      above.add(RUNTIME + "." + facade);
+    }
+    for (String layer : LAYERS) {
+      List<String> used =
+          main.getPackage(layer).getClassDependenciesFromThisPackage().stream()
+              .map(dependency -> dependency.getTargetClass().getName())
+              .toList();
+      assertThat(used)
+          .as(layer)
+          .isNotEmpty()
+          .noneMatch(name -> above.stream().anyMatch(name::startsWith));
+      above.add(layer);
+    }
+  }
+
+  @Test
+  void the_packages_of_a_coordinator_have_at_most_25_files() {
+    for (String name : Stream.concat(LAYERS.stream(), Stream.of(RUNTIME)).toList()) {
+      Path folder = House.ROOT.resolve("core/src/main/java").resolve(name.replace('.', '/'));
+      assertThat(folder.toFile().list()).as(name).hasSizeBetween(2, 25);
+    }
   }
 
   @Test
