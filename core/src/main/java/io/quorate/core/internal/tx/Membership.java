@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Membership {
 
-  /** Returns the epoch whose number identifies this member. Numbers are never reused. */
+  /**
+   * Returns the epoch whose number identifies this member. A number is issued again only after the
+   * log has lost commits, and the log then still tells the two members apart.
+   */
   Epoch epoch();
 
   /**
@@ -93,7 +96,7 @@ public interface Membership {
   /**
    * A transaction as a poll saw it.
    *
-   * @param protocol {@code null} if its first record is damaged
+   * @param protocol its {@link CurrentVersion}, or {@code null} if its first record is damaged
    * @param holder the stored owner, which a claim compares
    */
   record Candidate(

@@ -1,5 +1,6 @@
 package io.quorate.core.internal.tx.engine;
 
+import io.quorate.core.internal.tx.CurrentVersion;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
@@ -117,15 +118,14 @@ public final class Views {
   }
 
   /**
-   * Returns the protocol for these records: the version that began them, or the newest that reads
-   * them.
+   * Returns the protocol for these records: their current version, or the newest that reads them.
    *
    * @throws UnreadableHistoryException when none does, or the first record names none
    */
   public TransactionProtocol<?> reader(List<LogRecord> history) throws UnreadableHistoryException {
     ProtocolId id;
     try {
-      id = ProtocolId.of(history.getFirst());
+      id = CurrentVersion.of(history);
     } catch (RuntimeException odd) {
       throw new UnreadableHistoryException("the first record names no protocol: " + odd);
     }
