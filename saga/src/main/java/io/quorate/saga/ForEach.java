@@ -34,7 +34,7 @@ record ForEach<I, E>(
                 .formatted(items.size(), SagaShape.STEPS_MAX));
       }
       return items.stream().map(codec::encode).toList();
-    } catch (RuntimeException invalid) {
+    } catch (Throwable invalid) {
       throw new IllegalArgumentException(
           "forEach %s: %s".formatted(name, invalid.getMessage()), invalid);
     }

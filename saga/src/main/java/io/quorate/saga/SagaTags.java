@@ -28,7 +28,7 @@ record SagaTags<I>(Map<String, Function<? super I, ? extends @Nullable Object>> 
       try {
         Object value = tag.getValue().apply(input);
         text = value == null ? "" : value.toString();
-      } catch (RuntimeException failed) {
+      } catch (Throwable failed) {
         throw new IllegalArgumentException(
             "tag %s: %s (expected: a value or null)".formatted(tag.getKey(), failed), failed);
       }

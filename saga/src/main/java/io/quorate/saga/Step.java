@@ -506,7 +506,7 @@ public final class Step<I, R> {
     @Nullable String lockName;
     try {
       lockName = lock.apply(input);
-    } catch (RuntimeException thrown) {
+    } catch (Throwable thrown) {
       throw new IllegalArgumentException("step %s: lock: %s".formatted(name, thrown), thrown);
     }
     if (lockName == null || lockName.isEmpty() || lockName.length() > LogRecord.LOCK_LENGTH_MAX) {

@@ -224,7 +224,7 @@ public final class Codec<T extends @Nullable Object> {
       return work.run();
     } catch (PayloadException known) {
       throw known;
-    } catch (Exception e) {
+    } catch (Throwable e) {
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
@@ -318,7 +318,7 @@ public final class Codec<T extends @Nullable Object> {
 
   private boolean isSameValue(T first, T second) {
     Function<T, Object> of = content;
-    return Objects.deepEquals(first, second)
+    return guarded("compared", () -> Objects.deepEquals(first, second))
         || (of != null && guarded("compared", () -> of.apply(first).equals(of.apply(second))));
   }
 }

@@ -128,11 +128,8 @@ final class RecordShape implements Shape {
     }
   }
 
-  /** An {@link Error} is not a fault of the payload: it is thrown on unchanged. */
   private static PayloadException raised(String what, Throwable thrown, JsonPath path) {
-    if (thrown instanceof Error error) {
-      throw error;
-    }
+
     return path.error(what + ": " + thrown, thrown);
   }
 }

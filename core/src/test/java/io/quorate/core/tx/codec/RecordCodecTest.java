@@ -257,7 +257,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void an_error_of_the_type_itself_goes_through() {
+  void an_error_of_the_type_itself_is_reported_like_an_exception() {
     record Broken(String s) {
       @Override
       public String s() {
@@ -265,8 +265,9 @@ class RecordCodecTest {
       }
     }
     assertThatThrownBy(() -> Codec.of(Broken.class).encode(new Broken("s")))
-        .isInstanceOf(AssertionError.class)
-        .hasMessage("broken");
+        .isInstanceOf(PayloadException.class)
+        .hasCauseInstanceOf(AssertionError.class)
+        .hasMessageContaining("broken");
   }
 
   @Test
