@@ -51,8 +51,9 @@ public final class OrderService implements AutoCloseable {
 
   /** Returns once the reply is durable. The coordinator ignores duplicate and outdated replies. */
   private void onReply(ConsumerRecord<String, byte[]> message) throws MalformedHeaderException {
-    String key = Messages.readBranch(message).key();
-    if (!sagas.reply(key, Messages.readVerdict(message))) {
+    var request = Messages.readBranch(message);
+    String key = request.key();
+    if (!sagas.reply(key, request.attempt(), Messages.readVerdict(message))) {
       throw new IllegalArgumentException("key: " + key + " (expected: a saga in the log)");
     }
   }

@@ -1,20 +1,26 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.IndeterminateException;
 import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.runtime.OutcomeFutures;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** Waits until the start of a saga is in the log, without waiting for its outcome. */
 final class DurableStart {
 
-  private static final long CHECK_EVERY_MILLIS = 25;
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(25);
 
   private final CompletableFuture<Boolean> begun = new CompletableFuture<>();
+  private final Scheduler scheduler;
+
+  DurableStart(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
 
   /** Reports that this very start has written the first record. */
   void onBegun() {
@@ -30,10 +36,7 @@ final class DurableStart {
       throws LogFullException {
     try {
       var unused = outcome.whenComplete((result, failure) -> begun.complete(false));
-      while (!begun
-          .copy()
-          .completeOnTimeout(false, CHECK_EVERY_MILLIS, TimeUnit.MILLISECONDS)
-          .join()) {
+      while (!awaitBegun()) {
         // Throws the failure of a start that was rejected.
         Outcome<byte[]> last =
             outcome.isDone() ? OutcomeFutures.await(outcome, null, outcome::join) : null;
@@ -49,5 +52,10 @@ final class DurableStart {
     } finally {
       OutcomeFutures.abandon(outcome);
     }
+  }
+
+  private boolean awaitBegun() {
+    scheduler.await(begun, CHECK_INTERVAL);
+    return begun.getNow(false);
   }
 }

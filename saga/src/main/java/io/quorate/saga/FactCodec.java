@@ -7,6 +7,7 @@ import static io.quorate.core.tx.codec.RecordFields.phase;
 import static io.quorate.core.tx.codec.RecordFields.remark;
 import static io.quorate.core.tx.codec.RecordFields.resolution;
 import static io.quorate.core.tx.codec.RecordFields.text;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.core.internal.tx.StoredTags;
 import io.quorate.core.tx.Phase;
@@ -41,6 +42,13 @@ final class FactCodec {
    */
   private static final String TRACE_BRANCH = "#trace";
 
+  /**
+   * The kept keys of a migration follow it as the items of this list, which no step can be named.
+   * Releases that know lists ignore it, and keep the keys too. Older ones, which would call the
+   * step under its new name, skip the saga.
+   */
+  private static final String KEPT_KEYS = "#keys";
+
   private FactCodec() {}
 
   static byte[] encode(byte[] prefix, List<SagaFact> facts) {
@@ -65,8 +73,9 @@ final class FactCodec {
     try (DataOutputStream out = new DataOutputStream(bytes)) {
       out.write(prefix);
       out.writeByte(FORMAT);
-      out.writeShort(facts.size() + (tags == null ? 0 : 1));
-      for (SagaFact fact : facts) {
+      List<SagaFact> stored = withKeptKeys(facts);
+      out.writeShort(stored.size() + (tags == null ? 0 : 1));
+      for (SagaFact fact : stored) {
         write(out, fact);
       }
       if (tags != null) {
@@ -77,6 +86,20 @@ final class FactCodec {
       throw new UncheckedIOException("writing to memory", impossible);
     }
     return bytes.toByteArray();
+  }
+
+  private static List<SagaFact> withKeptKeys(List<SagaFact> facts) {
+    if (facts.isEmpty()
+        || !(facts.getFirst() instanceof SagaFact.Migrated migrated)
+        || migrated.keptKeys().isEmpty()) {
+      return facts;
+    }
+    List<SagaFact> all = new ArrayList<>(facts);
+    all.add(
+        1,
+        new SagaFact.Items(
+            KEPT_KEYS, migrated.keptKeys().stream().map(name -> name.getBytes(UTF_8)).toList()));
+    return all;
   }
 
   private static void write(DataOutputStream out, SagaFact fact) throws IOException {
@@ -168,7 +191,15 @@ final class FactCodec {
       List<SagaFact> facts = new ArrayList<>(count);
       for (int i = 0; i < count; i++) {
         SagaFact fact = read(in);
-        if (!(offset > 0
+        if (facts.size() == 1
+            && facts.getFirst() instanceof SagaFact.Migrated migrated
+            && fact instanceof SagaFact.Items list
+            && list.step().equals(KEPT_KEYS)) {
+          facts.set(
+              0,
+              migrated.keepingKeys(
+                  list.items().stream().map(name -> new String(name, UTF_8)).toList()));
+        } else if (!(offset > 0
             && fact instanceof SagaFact.Resolved last
             && StoredTags.isTrailer(last.resolution()))) {
           facts.add(fact);
@@ -242,7 +273,7 @@ final class FactCodec {
     for (int i = 0; i < count; i++) {
       names.put(text(in), text(in));
     }
-    return new SagaFact.Migrated(from, to, names, bytes(in), OutlineCodec.read(in));
+    return new SagaFact.Migrated(from, to, names, bytes(in), OutlineCodec.read(in), List.of());
   }
 
   private static void attempts(DataOutputStream out, String step, Phase phase, int attempts)

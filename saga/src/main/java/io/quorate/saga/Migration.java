@@ -139,6 +139,11 @@ public final class Migration<I> {
     return retired.containsKey(old) ? Optional.of(old) : Optional.ofNullable(names.get(old));
   }
 
+  /** Returns the old name of a step that was kept or renamed. */
+  Optional<String> oldNameOf(String now) {
+    return names.keySet().stream().filter(old -> now.equals(names.get(old))).findFirst();
+  }
+
   Map<String, Step<I, ?>> retired() {
     return retired;
   }

@@ -2,10 +2,12 @@ package io.quorate.saga;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.SharedLog;
 import io.quorate.core.internal.tx.SignalStore;
 import io.quorate.core.internal.tx.StoredTags;
 import io.quorate.core.internal.tx.StoredTrace;
+import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
@@ -58,6 +60,7 @@ public final class SagaCoordinator implements AutoCloseable {
   private final TransactionLog log;
   private final RuntimeHandle runtime;
 
+  private final Scheduler scheduler;
   private final Signals signals;
   private final @Nullable SignalRelay relay;
 
@@ -72,7 +75,8 @@ public final class SagaCoordinator implements AutoCloseable {
     if (sagas.length == 0) {
       throw new IllegalArgumentException("sagas: none (expected: at least one definition)");
     }
-    Signals signals = new Signals(log, List.of(sagas));
+    Scheduler scheduler = Platform.of(config).scheduler();
+    Signals signals = new Signals(log, List.of(sagas), scheduler);
     List<SagaProtocol<?>> protocols = new ArrayList<>();
     boolean receives = false;
     boolean hasTags = false;
@@ -91,17 +95,24 @@ public final class SagaCoordinator implements AutoCloseable {
     RuntimeHandle runtime = opener.open(protocols);
     signals.attach(runtime);
     SignalRelay relay =
-        store == null ? null : new SignalRelay(store, signals, runtime, config.pollInterval());
+        store == null
+            ? null
+            : new SignalRelay(store, signals, runtime, scheduler, config.pollInterval());
     if (relay != null) {
       relay.start();
     }
-    return new SagaCoordinator(log, runtime, signals, relay);
+    return new SagaCoordinator(log, runtime, scheduler, signals, relay);
   }
 
   private SagaCoordinator(
-      TransactionLog log, RuntimeHandle runtime, Signals signals, @Nullable SignalRelay relay) {
+      TransactionLog log,
+      RuntimeHandle runtime,
+      Scheduler scheduler,
+      Signals signals,
+      @Nullable SignalRelay relay) {
     this.log = log;
     this.runtime = runtime;
+    this.scheduler = scheduler;
     this.signals = signals;
     this.relay = relay;
   }
@@ -247,7 +258,7 @@ public final class SagaCoordinator implements AutoCloseable {
    */
   public <I> void start(SagaDefinition<I> saga, TxId id, I input) throws LogFullException {
     byte[] encoded = encode(saga, id, input);
-    DurableStart start = new DurableStart();
+    DurableStart start = new DurableStart(scheduler);
     start.await(
         id,
         runtime
@@ -319,6 +330,8 @@ public final class SagaCoordinator implements AutoCloseable {
    * Sends a value to a saga's {@link Steps#await} step from any instance, and returns once it is
    * durable. An early signal is kept until the saga reaches the step. Repeating a signal with an
    * equal value succeeds, even after the saga has ended, so a failed call can always be repeated.
+   * On a database, a signal that is valid for this instance's definitions waits for an instance
+   * that can read it.
    *
    * @param value at most 1 MiB when encoded
    * @throws io.quorate.core.tx.machine.RequestRefusedException if the step has timed out, was
@@ -359,7 +372,8 @@ public final class SagaCoordinator implements AutoCloseable {
    * Passes a participant's reply to its {@link Steps#request} step, from any instance. Acknowledge
    * the message after this method returns, and repeat the call if the log or the coordinator is
    * unavailable. Outdated replies and duplicates are ignored, except that an {@code Unknown}
-   * verdict uses up whichever attempt is open.
+   * verdict uses up whichever attempt is open; {@link #reply(String, int, Verdict)} avoids that. On
+   * a database, a result that cannot be decoded is kept for a release that can.
    *
    * @param key the {@link StepContext#key} of the request
    * @param verdict an {@code Ok} carries the result, encoded with the step's codec; {@code Ongoing}
@@ -369,7 +383,21 @@ public final class SagaCoordinator implements AutoCloseable {
    * @throws io.quorate.core.tx.machine.RequestRefusedException if the saga has no such request step
    */
   public boolean reply(String key, Verdict verdict) {
-    return signals.reply(key, verdict);
+    return signals.reply(key, SagaRequests.ANY_ATTEMPT, verdict);
+  }
+
+  /**
+   * Passes a reply like {@link #reply(String, Verdict)}, and names the attempt that it answers. A
+   * verdict that does not settle the step, such as {@code Unknown}, counts only while that attempt
+   * is open, so a duplicate never uses up another one.
+   *
+   * @param attempt the {@link StepContext#attempt} of the request; at least 1
+   */
+  public boolean reply(String key, int attempt, Verdict verdict) {
+    if (attempt < 1) {
+      throw new IllegalArgumentException("attempt: " + attempt + " (expected: >= 1)");
+    }
+    return signals.reply(key, attempt, verdict);
   }
 
   private <I> CompletableFuture<Outcome<byte[]>> begin(

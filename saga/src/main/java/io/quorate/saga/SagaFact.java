@@ -97,17 +97,31 @@ sealed interface SagaFact {
 
   /**
    * From here on the saga follows another version of its definition. Holds all that a later reader
-   * needs, so that the migration itself may be gone by then.
+   * needs, so that the migration itself may be gone by then. It is the first fact of its record,
+   * where {@link io.quorate.core.internal.tx.CurrentVersion} expects it.
    *
    * @param names the new name of each earlier step
    * @param input the input in its new form
    * @param outline the steps of the version followed from here on
+   * @param keptKeys the old names of the renamed, unfinished steps, which keep their idempotency
+   *     keys; always empty in the records of earlier releases. See {@link StepNames}
    */
-  record Migrated(int from, int to, Map<String, String> names, byte[] input, List<Outline> outline)
+  record Migrated(
+      int from,
+      int to,
+      Map<String, String> names,
+      byte[] input,
+      List<Outline> outline,
+      List<String> keptKeys)
       implements SagaFact {
     public Migrated {
       names = Map.copyOf(names);
       outline = List.copyOf(outline);
+      keptKeys = List.copyOf(keptKeys);
+    }
+
+    Migrated keepingKeys(List<String> steps) {
+      return new Migrated(from, to, names, input, outline, steps);
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,12 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     if (ledger.ended() != null) {
       return new SagaTransitionBuilder<>(state(registered, recovery, ledger, null), recovery.now());
     }
-    List<SagaFact> migration = migration(registered);
+    boolean isFirstStart = lastSeq == 0 && recovery.history().getFirst().due() != null;
+    boolean mayHaveLostAnswers =
+        !isFirstStart
+            && (recovery.afterCrash() || ledger.resumed())
+            && ledger.began().durability() == Durability.START_DURABLE;
+    List<SagaFact> migration = migration(registered, mayHaveLostAnswers);
     SagaLedger seen = ledger;
     for (SagaFact fact : migration) {
       seen = seen.apply(fact);
@@ -74,10 +80,9 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     if (!migration.isEmpty()) {
       requireNothingThatCouldStillFail(state);
     }
-    boolean isFirstStart = lastSeq == 0 && recovery.history().getFirst().due() != null;
     SagaTransitionBuilder<I> turn =
         new SagaTransitionBuilder<>(
-            asked(state, isFirstStart, recovery.afterCrash()), recovery.now());
+            asked(state, isFirstStart, recovery.afterCrash(), mayHaveLostAnswers), recovery.now());
     if (isFirstStart) {
       turn.markFirstStart();
     }
@@ -95,12 +100,8 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
    * An earlier coordinator may have called these steps, and its calls may still be on their way.
    */
   private static <I> SagaState<I> asked(
-      SagaState<I> state, boolean isFirstStart, boolean afterCrash) {
+      SagaState<I> state, boolean isFirstStart, boolean afterCrash, boolean mayHaveLostAnswers) {
     SagaLedger seen = state.ledger();
-    boolean mayHaveLostAnswers =
-        !isFirstStart
-            && (afterCrash || seen.resumed())
-            && seen.began().durability() == Durability.START_DURABLE;
     if (!afterCrash) {
       for (var step : state.ledger().steps().entrySet()) {
         if (step.getValue().crashes().isCounting()) {
@@ -121,7 +122,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   }
 
   /** Returns the facts that migrate the saga to {@code definition}; none if it has that version. */
-  private <I> List<SagaFact> migration(SagaDefinition<I> definition)
+  private <I> List<SagaFact> migration(SagaDefinition<I> definition, boolean mayHaveLostAnswers)
       throws UnreadableHistoryException {
     int version = definition.id().version();
     if (ledger.version() == version) {
@@ -147,15 +148,36 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     List<SagaFact.Outline> outline = expanded(definition, seen).shape().outline();
     facts.addFirst(
         new SagaFact.Migrated(
-            migrated.from(), version, migrated.names(), migrated.input(), outline));
+            migrated.from(),
+            version,
+            migrated.names(),
+            migrated.input(),
+            outline,
+            keptKeys(migrated.names(), mayHaveLostAnswers)));
     return facts;
+  }
+
+  /** If answers were lost, any step without a result may have run under its old name. */
+  private List<String> keptKeys(Map<String, String> names, boolean mayHaveLostAnswers) {
+    Set<String> unfinished = ledger.unfinished();
+    return ledger.began().outline().stream()
+        .filter(step -> step.role().hasEffect())
+        .map(SagaFact.Outline::step)
+        .filter(old -> !names.getOrDefault(old, old).equals(old))
+        .filter(
+            old ->
+                unfinished.contains(old)
+                    || (mayHaveLostAnswers
+                        && ledger.forward()
+                        && ledger.step(old).is(StepState.Status.IDLE)))
+        .toList();
   }
 
   private <I> SagaDefinition<I> expanded(SagaDefinition<I> definition, SagaLedger seen)
       throws UnreadableHistoryException {
     try {
       return definition.expanded(seen::flow);
-    } catch (RuntimeException unreadable) {
+    } catch (Throwable unreadable) {
       throw unreadableInput(definition, unreadable);
     }
   }
@@ -212,6 +234,8 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     Set<String> unknown = new LinkedHashSet<>(ledger.steps().keySet());
     unknown.addAll(ledger.mayBeRunning());
     unknown.removeAll(names.keySet());
+    // A step that an earlier migration has retired needs its compensation, but no new declaration.
+    unknown.removeIf(name -> ledger.outline(name) == null && retired(definition).containsKey(name));
     if (!unknown.isEmpty()) {
       throw new UnreadableHistoryException(
           "saga %s: the migration of \"%s\" from version %d to %d says nothing of %s (it knows %s)"
@@ -220,10 +244,11 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     byte[] input;
     try {
       input = migration.input(ledger.began().input());
-    } catch (RuntimeException unreadable) {
+    } catch (Throwable unreadable) {
       throw unreadableInput(definition, unreadable);
     }
-    return new SagaFact.Migrated(ledger.version(), to, names, input, definition.shape().outline());
+    return new SagaFact.Migrated(
+        ledger.version(), to, names, input, definition.shape().outline(), List.of());
   }
 
   private void requireKnown(SagaDefinition<?> definition, Set<String> seen)
@@ -266,7 +291,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
 
   private static <I> Map<String, Step<I, ?>> retired(SagaDefinition<I> definition) {
     Map<String, Step<I, ?>> retired = new LinkedHashMap<>();
-    definition.migrations().values().forEach(m -> retired.putAll(m.retired()));
+    new TreeMap<>(definition.migrations()).values().forEach(m -> retired.putAll(m.retired()));
     return retired;
   }
 
@@ -274,13 +299,13 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       throws UnreadableHistoryException {
     try {
       return definition.input().decode(seen.began().input());
-    } catch (RuntimeException unreadable) {
+    } catch (Throwable unreadable) {
       throw unreadableInput(definition, unreadable);
     }
   }
 
   private UnreadableHistoryException unreadableInput(
-      SagaDefinition<?> definition, RuntimeException cause) {
+      SagaDefinition<?> definition, Throwable cause) {
     return new UnreadableHistoryException(
         "saga %s: its input cannot be read as that of %s: %s"
             .formatted(tx, definition.id(), cause.getMessage()));

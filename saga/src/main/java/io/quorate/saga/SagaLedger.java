@@ -5,6 +5,7 @@ import io.quorate.core.tx.machine.Resolution;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ record SagaLedger(
   String currentName(String name) {
     if (outline(name) == null) {
       for (Map.Entry<String, StepFlow> step : flows.entrySet()) {
-        if (name.equals(step.getValue().calledAs()) || name.equals(step.getValue().firstName())) {
+        if (step.getValue().names().former().contains(name)) {
           return step.getKey();
         }
       }
@@ -206,14 +207,41 @@ record SagaLedger(
           with(
               name, state.to(forward() ? StepState.Status.REFUSED : StepState.Status.UNDONE, note));
       case RETRY ->
-          with(
-              name,
-              state.to(
-                  forward(name)
-                      ? StepState.Status.IDLE
-                      : state.result() == null ? StepState.Status.DOUBTFUL : StepState.Status.DONE,
-                  note));
+          confirmKeys(name)
+              .with(
+                  name,
+                  state.to(
+                      forward(name)
+                          ? StepState.Status.IDLE
+                          : state.result() == null
+                              ? StepState.Status.DOUBTFUL
+                              : StepState.Status.DONE,
+                      note));
     };
+  }
+
+  private SagaLedger confirmKeys(String name) {
+    Phase phase = forward(name) ? Phase.TRY : Phase.CANCEL;
+    return step(name).detail().startsWith(StepNames.AMBIGUOUS)
+        ? with(name, flow(name).with(flow(name).names().confirm(phase)))
+        : this;
+  }
+
+  /** Returns the steps whose action may have been called, and may be called again. */
+  Set<String> unfinished() {
+    Set<String> unfinished = mayBeRunning();
+    steps.forEach(
+        (name, state) -> {
+          if (forward() && !state.is(StepState.Status.DONE)) {
+            unfinished.add(name);
+          }
+        });
+    return unfinished;
+  }
+
+  /** Returns whether the releases without waits, conditions and lists can read an outline. */
+  private static boolean isPlain(List<SagaFact.Outline> outline) {
+    return outline.stream().allMatch(step -> step.role() == StepRole.CALL && !step.isConditional());
   }
 
   private SagaLedger migrate(SagaFact.Migrated migrated) {
@@ -249,11 +277,18 @@ record SagaLedger(
     Map<String, StepFlow> renamed = new LinkedHashMap<>();
     flows.forEach((old, flow) -> renamed.put(migrated.names().getOrDefault(old, old), flow));
     Set<String> running = mayBeRunning();
+    Set<String> ambiguous =
+        isPlain(began.outline()) && isPlain(migrated.outline()) ? unfinished() : Set.of();
     for (SagaFact.Outline old : began.outline()) {
       String name = migrated.names().getOrDefault(old.step(), old.step());
       SagaFact.Outline now = next.get(name);
       boolean hasBegun = steps.containsKey(old.step()) || running.contains(old.step());
-      StepFlow flow = flow(old.step()).migratedFrom(old.step(), hasBegun);
+      boolean isMarked = migrated.keptKeys().contains(old.step());
+      StepNames names = flow(old.step()).names().migratedFrom(old.step(), hasBegun || isMarked);
+      if (!isMarked && !name.equals(old.step()) && ambiguous.contains(old.step())) {
+        names = names.alsoPerhapsCalledAs(name);
+      }
+      StepFlow flow = flow(old.step()).with(names);
       if (now == null || now.role() != old.role()) {
         flow = flow.waitingUntil(null);
       }

@@ -35,6 +35,11 @@ final class SagaPlan<I> {
     this.busyLocks = busyLocks;
   }
 
+  /** Returns whether the log keeps a message that this release refuses. */
+  boolean storesMessages() {
+    return probes;
+  }
+
   Transition<SagaState<I>> advance() {
     if (turn.state().ledger().ended() != null) {
       return turn.finish(null, false);
@@ -121,7 +126,7 @@ final class SagaPlan<I> {
       Optional<String> unused = runs ? step.lockFor(state.requireInput()) : Optional.empty();
       turn.note(new SagaFact.Selected(step.name(), runs));
       return runs;
-    } catch (RuntimeException failed) {
+    } catch (Throwable failed) {
       turn.park(step.name(), Phase.TRY, 0, "the condition failed: " + failed);
       return false;
     }
@@ -133,7 +138,11 @@ final class SagaPlan<I> {
   }
 
   private void callOrExpire(Step<I, ?> step, Phase phase) {
-    if (turn.state().ledger().flow(step.name()).until() == null) {
+    StepFlow flow = turn.state().ledger().flow(step.name());
+    String ambiguity = flow.names().ambiguity(phase);
+    if (ambiguity != null) {
+      turn.park(step.name(), phase, 0, ambiguity);
+    } else if (flow.until() == null) {
       turn.call(step.name(), phase, step.timeout());
     } else {
       new SagaReply<>(turn, this)
@@ -168,7 +177,15 @@ final class SagaPlan<I> {
     if (wait != null && isLater(wait.retryAt())) {
       return false;
     }
-    String lock = step.lockFor(turn.state().requireInput()).orElseThrow();
+    String lock;
+    try {
+      lock = step.lockFor(turn.state().requireInput()).orElseThrow();
+    } catch (IllegalArgumentException failed) {
+      // Failing the transition instead would also drop the result of the previous step.
+      turn.waitForLock(step.name(), null);
+      turn.park(step.name(), Phase.TRY, 0, String.valueOf(failed.getMessage()));
+      return false;
+    }
     TxId holder = busyLocks.get(lock);
     if (holder != null) {
       if (SagaLocks.waitedEnough(turn, step)) {

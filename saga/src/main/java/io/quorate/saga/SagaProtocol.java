@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.tx.CurrentCall;
 import io.quorate.core.internal.tx.MessageModel;
+import io.quorate.core.internal.tx.MigratingProtocol;
 import io.quorate.core.internal.tx.SignalTarget;
 import io.quorate.core.internal.tx.StoredInputs;
 import io.quorate.core.internal.tx.UnstorableResultException;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * @param <I> the input
  */
 final class SagaProtocol<I>
-    implements TransactionProtocol<SagaState<I>>, SignalTarget<SagaState<I>> {
+    implements TransactionProtocol<SagaState<I>>, SignalTarget<SagaState<I>>, MigratingProtocol {
 
   /** The largest result of a step, in bytes: room for many of them in one record. */
   static final int RESULT_BYTES_MAX = 4 << 20;
@@ -198,12 +199,17 @@ final class SagaProtocol<I>
 
   @Override
   public byte[] input(LogRecord begin) throws UnreadableHistoryException {
-    SagaLedger begun = SagaHistory.read(List.of(begin)).ledger();
+    return currentInput(List.of(begin));
+  }
+
+  @Override
+  public byte[] currentInput(List<LogRecord> history) throws UnreadableHistoryException {
+    SagaLedger begun = SagaHistory.read(history).ledger();
     Migration<I> migration = definition.migrations().get(begun.version());
     byte[] input = begun.began().input();
     try {
       return migration == null ? input : migration.input(input);
-    } catch (PayloadException ofAnotherType) {
+    } catch (Throwable ofAnotherType) {
       return input;
     }
   }
@@ -380,6 +386,16 @@ final class SagaProtocol<I>
     Step<I, ?> step = state.definitionOf(call.ref().branch());
     BranchRef ref = state.forParticipant(call.ref());
     try {
+      if (ref.phase() == Phase.CANCEL) {
+        for (String name : state.ledger().flow(step.name()).names().perhapsCalledAs()) {
+          BranchRef other = SagaState.renamed(ref, name);
+          Verdict verdict = CurrentCall.run(other, () -> run(state, other, step));
+          boolean isSent = step.role() == StepRole.REQUEST && verdict instanceof Verdict.Ongoing;
+          if (!(verdict instanceof Verdict.Ok) && !isSent) {
+            return verdict;
+          }
+        }
+      }
       return ref.phase() == Phase.TRY && state.step(step.name()).wasCalled()
           ? RepeatedCalls.run(ref, () -> CurrentCall.run(ref, () -> run(state, ref, step)))
           : CurrentCall.run(ref, () -> run(state, ref, step));

@@ -1,5 +1,6 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.UnstorableResultException;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
@@ -7,6 +8,7 @@ import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.codec.PayloadException;
 import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Signals and replies are idempotent, because they may be delivered more than once.
  */
 final class SagaRequests<I> {
+  /** The attempt of a reply that names none. */
+  static final int ANY_ATTEMPT = 0;
 
   private final SagaTransitionBuilder<I> turn;
   private final SagaPlan<I> plan;
@@ -30,6 +34,12 @@ final class SagaRequests<I> {
   /** Encodes a request. One without facts changes nothing. */
   static byte[] encode(SagaFact... facts) {
     return FactCodec.encode(new byte[0], List.of(facts));
+  }
+
+  /** Encodes a reply to one attempt. Earlier releases read only the first fact. */
+  static byte[] encodeReply(SagaFact.Replied reply, int attempt) {
+    return encode(
+        reply, new SagaFact.Tried(reply.step(), reply.phase(), attempt, Instant.EPOCH, ""));
   }
 
   static List<SagaFact> decode(TxId tx, byte[] request) {
@@ -56,7 +66,11 @@ final class SagaRequests<I> {
       case SagaFact.Signaled signal ->
           takeSignal(signal.to(turn.state().currentName(signal.step())));
       case SagaFact.Replied reply ->
-          takeReply(turn.state().currentName(reply.step()), reply.phase(), reply.verdict());
+          takeReply(
+              turn.state().currentName(reply.step()),
+              reply.phase(),
+              facts.getLast() instanceof SagaFact.Tried tried ? tried.attempt() : ANY_ATTEMPT,
+              reply.verdict());
       case SagaFact.Resolved resolved when facts.getLast() instanceof SagaFact.Done done -> {
         new SagaResolution<>(turn, plan).takeAsDone(resolved.resolution(), done.result());
         yield true;
@@ -74,6 +88,9 @@ final class SagaRequests<I> {
     boolean isNew = isNew(turn.tx(), turn.state().ledger(), signal, codec);
     if (isNew) {
       turn.note(signal);
+      if (awaitsReader(turn.state().step(signal.step()))) {
+        turn.note(new SagaFact.Done(signal.step(), signal.value()));
+      }
     }
     return isNew;
   }
@@ -101,13 +118,50 @@ final class SagaRequests<I> {
     }
   }
 
+  private static boolean awaitsReader(StepState step) {
+    return step.is(StepState.Status.PARKED)
+        && step.detail().startsWith(SagaWaits.UNREADABLE_SIGNAL);
+  }
+
+  /**
+   * Returns whether another release could apply a request that one has refused. Only the saga's
+   * records can tell: a refusal may come from a replica that lacks the step or the payload's type.
+   */
+  static boolean mayApplyLater(SagaLedger ledger, byte[] request) {
+    if (ledger.ended() != null) {
+      return false;
+    }
+    try {
+      return switch (FactCodec.decode(request, 0).getFirst()) {
+        case SagaFact.Signaled signal -> {
+          String step = ledger.currentName(signal.step());
+          boolean isOfNewerVersion =
+              ledger.outline(step) == null && ledger.flow(step).names().former().isEmpty();
+          yield ledger.forward()
+              && ledger.flow(step).signal() == null
+              && (isOfNewerVersion || obstacle(ledger, step) == null);
+        }
+        case SagaFact.Replied reply -> {
+          SagaFact.Outline step = ledger.outline(ledger.currentName(reply.step()));
+          yield step != null && step.role() == StepRole.REQUEST;
+        }
+        default -> true;
+      };
+    } catch (UnreadableHistoryException ofNewerRelease) {
+      return true;
+    }
+  }
+
   private static @Nullable String obstacle(SagaLedger ledger, String step) {
     List<String> awaits =
         ledger.began().outline().stream()
             .filter(each -> each.role() == StepRole.AWAIT)
             .map(SagaFact.Outline::step)
             .toList();
-    boolean isOpen = ledger.step(step).is(StepState.Status.IDLE) || ledger.isGated(step);
+    boolean isOpen =
+        ledger.step(step).is(StepState.Status.IDLE)
+            || ledger.isGated(step)
+            || awaitsReader(ledger.step(step));
     if (!awaits.contains(step)) {
       return "no step awaits it (expected: one of " + awaits + ")";
     }
@@ -131,7 +185,7 @@ final class SagaRequests<I> {
         "saga %s: signal %s: %s".formatted(tx, signal.step(), reason));
   }
 
-  private boolean takeReply(String name, Phase phase, Verdict verdict) {
+  private boolean takeReply(String name, Phase phase, int attempt, Verdict verdict) {
     SagaState<I> state = turn.state();
     if (state.ledger().ended() != null) {
       return false;
@@ -144,7 +198,15 @@ final class SagaRequests<I> {
     Step<I, ?> step = state.definitionOf(name);
     Verdict checked =
         checksValues && phase == Phase.TRY ? SagaProtocol.checked(step, verdict) : verdict;
-    if (!isExpected(step, phase, checked)) {
+    boolean isUndecodable =
+        verdict instanceof Verdict.Ok
+            && checked instanceof Verdict.Unknown unknown
+            && !UnstorableResultException.isReportedBy(unknown);
+    if (isUndecodable && plan.storesMessages() && isExpected(step, phase, attempt, verdict)) {
+      throw new RequestRefusedException(
+          "saga %s: %s".formatted(state.tx(), ((Verdict.Unknown) checked).cause()));
+    }
+    if (!isExpected(step, phase, attempt, checked)) {
       return false;
     }
     new SagaReply<>(turn, plan).takeMessage(step, phase, checked);
@@ -153,10 +215,10 @@ final class SagaRequests<I> {
 
   /**
    * A reply that settles its phase counts whichever attempt it belongs to, even if the step is
-   * parked. Other replies count only while an attempt is open, so that duplicates use up no
+   * parked. Other replies count only while their attempt is open, so that duplicates use up no
    * attempts.
    */
-  private boolean isExpected(Step<I, ?> step, Phase phase, Verdict verdict) {
+  private boolean isExpected(Step<I, ?> step, Phase phase, int attempt, Verdict verdict) {
     SagaState<I> state = turn.state();
     String name = step.name();
     boolean isForward = state.ledger().forward();
@@ -173,7 +235,9 @@ final class SagaRequests<I> {
           default -> false;
         };
     if (!settles) {
-      return state.ledger().flow(name).until() != null || state.inFlight().containsKey(name);
+      boolean isOpen =
+          state.ledger().flow(name).until() != null || state.inFlight().containsKey(name);
+      return isOpen && (attempt == ANY_ATTEMPT || attempt == state.step(name).attempts() + 1);
     }
     return isForward
         ? state.mayRun(name) || state.step(name).is(StepState.Status.PARKED)

@@ -104,10 +104,12 @@ record SagaState<I>(
    * begun keeps its keys, or its compensation would not find the action.
    */
   BranchRef forParticipant(BranchRef ref) {
-    String name = ledger.flow(ref.branch()).calledAs();
-    return name == null || name.equals(ref.branch())
-        ? ref
-        : new BranchRef(tx, name, ref.phase(), ref.attempt(), ref.epoch(), ref.startedAt());
+    String name = ledger.flow(ref.branch()).names().calledAs();
+    return name == null ? ref : renamed(ref, name);
+  }
+
+  static BranchRef renamed(BranchRef ref, String name) {
+    return new BranchRef(ref.tx(), name, ref.phase(), ref.attempt(), ref.epoch(), ref.startedAt());
   }
 
   /** Returns the present name of the step that a message from an older release names. */

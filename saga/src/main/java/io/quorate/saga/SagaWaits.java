@@ -9,6 +9,9 @@ import java.time.Instant;
 /** Starts and completes the steps that call no participant: timers, signals and list ends. */
 final class SagaWaits<I> {
 
+  /** Starts the stored reason for parking a wait that continues when its signal is delivered. */
+  static final String UNREADABLE_SIGNAL = "waiting for a release that can read the signal: ";
+
   private static final Duration PROBE_BACKOFF = Duration.ofMillis(500);
 
   private final SagaTransitionBuilder<I> turn;
@@ -56,7 +59,7 @@ final class SagaWaits<I> {
         try {
           boolean unused = new SagaRequests<>(turn, plan, true).take(request);
         } catch (RequestRefusedException undecodable) {
-          timeOut(step);
+          turn.park(step.name(), Phase.TRY, 0, UNREADABLE_SIGNAL + undecodable.getMessage());
         }
       }
       case Verdict.No closed -> timeOut(step);

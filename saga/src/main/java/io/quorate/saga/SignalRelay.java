@@ -1,15 +1,14 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.concurrent.BackgroundLoop;
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.SignalStore;
-import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.runtime.RuntimeHandle;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,89 +25,94 @@ final class SignalRelay implements AutoCloseable {
 
   private static final int DELIVERIES_MAX = 64;
 
+  /**
+   * A saga that no replica can run responds only with a timeout, and must not hold up the others.
+   */
+  private static final long SLOT_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+
   private final SignalStore store;
   private final Signals signals;
   private final RuntimeHandle runtime;
+  private final Scheduler scheduler;
   private final Duration interval;
-  private final Semaphore capacity = new Semaphore(DELIVERIES_MAX);
-  private final Semaphore nudges = new Semaphore(0);
+  private final BackgroundLoop loop;
   private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
-  private volatile boolean closed;
 
-  SignalRelay(SignalStore store, Signals signals, RuntimeHandle runtime, Duration interval) {
+  /** The start times of the deliveries that count toward {@link #DELIVERIES_MAX}. */
+  private final Map<String, Long> slots = new ConcurrentHashMap<>();
+
+  private volatile boolean hasBacklog;
+
+  SignalRelay(
+      SignalStore store,
+      Signals signals,
+      RuntimeHandle runtime,
+      Scheduler scheduler,
+      Duration interval) {
     this.store = store;
     this.signals = signals;
     this.runtime = runtime;
+    this.scheduler = scheduler;
     this.interval = interval;
+    loop =
+        new BackgroundLoop(
+            "quorate-signals",
+            interval,
+            this::poll,
+            (failure, isFirst) -> {
+              if (isFirst) {
+                LOG.warn("signals not read cause={}", failure.toString());
+              }
+            });
   }
 
   void start() {
-    Thread.ofVirtual()
-        .inheritInheritableThreadLocals(false)
-        .name("quorate-signals")
-        .start(this::run);
+    scheduler.start(loop, interval);
   }
 
   void nudge() {
-    nudges.release();
+    loop.nudge();
   }
 
-  private void run() {
-    boolean isFailing = false;
-    boolean hasBacklog = false;
-    while (!closed) {
-      try {
-        if (!hasBacklog && nudges.tryAcquire(interval.toNanos(), TimeUnit.NANOSECONDS)) {
-          nudges.drainPermits();
-        }
-        hasBacklog = runtime.active().isPresent() && poll();
-        isFailing = false;
-      } catch (InterruptedException | RuntimeException | Error failed) {
-        if (!isFailing && !closed) {
-          LOG.warn("signals not read cause={}", failed.toString());
-        }
-        isFailing = true;
-        hasBacklog = false;
-      }
+  private Duration poll() {
+    long nowNanos = scheduler.ticker().nanos();
+    slots.values().removeIf(startNanos -> nowNanos - startNanos >= SLOT_NANOS_MAX);
+    if (!hasCapacity()) {
+      hasBacklog = true;
+    } else if (runtime.active().isPresent()) {
+      List<SignalStore.Entry> due = store.takeDue(DELIVERIES_MAX - slots.size(), RETRY_AFTER);
+      hasBacklog = due.size() > DELIVERIES_MAX / 4;
+      due.forEach(this::relay);
+    }
+    return interval;
+  }
+
+  /** Taking messages costs a commit, so a backlog is taken in at least half-full batches. */
+  private boolean hasCapacity() {
+    return slots.size() <= DELIVERIES_MAX / 2;
+  }
+
+  private void relay(SignalStore.Entry entry) {
+    String key = entry.tx() + " " + entry.slot();
+    if (inProgress.add(key)) {
+      slots.put(key, scheduler.ticker().nanos());
+      scheduler.execute(
+          () -> {
+            var unused = signals.deliverStored(entry).thenRun(() -> onFinished(key));
+          });
     }
   }
 
-  private boolean poll() {
-    List<SignalStore.Entry> due = store.takeDue(DELIVERIES_MAX, RETRY_AFTER);
-    for (SignalStore.Entry entry : due) {
-      String key = entry.tx() + " " + entry.slot();
-      if (inProgress.add(key)) {
-        capacity.acquireUninterruptibly();
-        // A saga that no replica can run responds only with a timeout, and must not hold up the
-        // others.
-        var unused =
-            CompletableFuture.runAsync(() -> relay(key, entry), Thread::startVirtualThread)
-                .orTimeout(1, TimeUnit.SECONDS)
-                .whenComplete((none, slow) -> capacity.release());
-      }
-    }
-    return due.size() > DELIVERIES_MAX / 4;
-  }
-
-  private void relay(String key, SignalStore.Entry entry) {
-    try {
-      try {
-        signals.deliver(entry.tx(), entry.body());
-      } catch (RequestRefusedException refused) {
-        LOG.warn("stored signal discarded tx={} cause={}", entry.tx(), refused.getMessage());
-      }
-      store.markDelivered(entry.tx(), entry.slot());
-    } catch (RuntimeException failed) {
-      // The runtime logs an outage and a saga that it cannot load.
-      LOG.debug("signal will be delivered again tx={}", entry.tx(), failed);
-    } finally {
-      inProgress.remove(key);
+  private void onFinished(String key) {
+    slots.remove(key);
+    inProgress.remove(key);
+    if (hasBacklog && hasCapacity()) {
+      nudge();
     }
   }
 
   @Override
   public void close() {
-    closed = true;
-    nudge();
+    loop.close();
   }
 }

@@ -2,11 +2,10 @@ package io.quorate.saga;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.SharedLog;
 import io.quorate.core.internal.tx.SignalStore;
 import io.quorate.core.tx.BranchRef;
-import io.quorate.core.tx.Epoch;
-import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
@@ -15,18 +14,16 @@ import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.ProtocolId;
-import io.quorate.core.tx.machine.Recovery;
 import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import io.quorate.core.tx.runtime.RuntimeHandle;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
@@ -37,20 +34,26 @@ import org.jspecify.annotations.Nullable;
  * and delivered afterwards. A timeout fills the same slot, so the database decides between the two,
  * even if the signal is part of an application's transaction or no coordinator is running. On other
  * logs, a signal goes directly to its saga.
+ *
+ * <p>A stored signal is accepted. It stays pending until its saga has recorded it or can no longer
+ * use it, however often a release that cannot read it refuses it.
  */
 final class Signals implements SignalPort {
 
   static final int VALUE_BYTES_MAX = 1 << 20;
 
-  /** The content of a slot that a timeout has filled. */
-  private static final byte[] CLOSED = {};
+  private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
   private final TransactionLog log;
   private final List<SagaDefinition<?>> definitions;
   private final @Nullable SignalStore store;
+  private final Scheduler scheduler;
   private volatile @Nullable RuntimeHandle runtime;
+  private volatile long nextWarningNanos;
 
-  Signals(TransactionLog log, List<SagaDefinition<?>> definitions) {
+  Signals(TransactionLog log, List<SagaDefinition<?>> definitions, Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.nextWarningNanos = scheduler.ticker().nanos();
     this.log = requireNonNull(log, "log");
     this.definitions = definitions;
     this.store = log.unwrapped() instanceof SharedLog shared ? shared.signals() : null;
@@ -79,8 +82,13 @@ final class Signals implements SignalPort {
 
   void send(TxId tx, SagaFact.Signaled signal, Codec<?> codec) {
     List<LogRecord> history = log.read(requireNonNull(tx, "id"));
-    Target target =
-        target(tx, history.isEmpty() && awaitStart(tx) ? log.read(tx) : history, signal, codec);
+    AddressedSignal target =
+        AddressedSignal.of(
+            tx,
+            history.isEmpty() && awaitStart(tx) ? log.read(tx) : history,
+            definitions,
+            signal,
+            codec);
     if (!target.isNew()) {
       return;
     }
@@ -92,16 +100,8 @@ final class Signals implements SignalPort {
     boolean isActive = runtime().active().isPresent();
     Duration relayAfter = isActive ? SignalRelay.RETRY_AFTER : Duration.ZERO;
     byte[] request = target.requireWon(store.putIfAbsent(tx, target.slot(), offer, relayAfter));
-    try {
-      if (isActive) {
-        deliver(tx, request);
-        store.markDelivered(tx, target.slot());
-      }
-    } catch (RequestRefusedException refused) {
-      store.markDelivered(tx, target.slot());
-      throw refused;
-    } catch (RuntimeException undelivered) {
-      SignalRelay.LOG.debug("signal left to the relay tx={}", tx, undelivered);
+    if (isActive) {
+      scheduler.join(deliverStored(new SignalStore.Entry(tx, target.slot(), request)));
     }
   }
 
@@ -118,7 +118,7 @@ final class Signals implements SignalPort {
     if (history.isEmpty() && awaitStart(tx)) {
       history = joinable.readWithin(connection, tx);
     }
-    Target target = target(tx, history, signal, codec);
+    AddressedSignal target = AddressedSignal.of(tx, history, definitions, signal, codec);
     if (target.isNew()) {
       byte[] unused =
           target.requireWon(
@@ -132,7 +132,7 @@ final class Signals implements SignalPort {
   }
 
   /** Implements {@link SagaCoordinator#reply}. */
-  boolean reply(String key, Verdict verdict) {
+  boolean reply(String key, int attempt, Verdict verdict) {
     int step = requireNonNull(key, "key").lastIndexOf('#');
     Phase phase = key.endsWith("/" + Phase.CANCEL) ? Phase.CANCEL : Phase.TRY;
     if (step < 1
@@ -143,15 +143,30 @@ final class Signals implements SignalPort {
     }
     TxId tx = new TxId(key.substring(0, step));
     String name = key.substring(step + 1, key.lastIndexOf('/'));
-    byte[] request =
-        SagaRequests.encode(new SagaFact.Replied(name, phase, requireNonNull(verdict, "verdict")));
+    var reply = new SagaFact.Replied(name, phase, requireNonNull(verdict, "verdict"));
     if (store == null || runtime().active().isPresent()) {
-      return deliverIfKnown(tx, request);
+      byte[] request = SagaRequests.encodeReply(reply, attempt);
+      try {
+        return deliverIfKnown(tx, request);
+      } catch (RequestRefusedException refused) {
+        if (store == null || !mayApplyLater(tx, request)) {
+          throw refused;
+        }
+      }
     }
-    if (log.head(tx).isEmpty()) {
+    List<LogRecord> history = log.read(tx);
+    if (history.isEmpty()) {
       return false;
     }
-    byte[] unused = store.putIfAbsent(tx, "#" + UUID.randomUUID(), request, Duration.ZERO);
+    // The relay may deliver it twice, so it must name an attempt.
+    int named =
+        attempt != SagaRequests.ANY_ATTEMPT
+            ? attempt
+            : ledgerOf(history)
+                .map(ledger -> ledger.step(ledger.currentName(name)).attempts() + 1)
+                .orElse(attempt);
+    store.putIfAbsent(
+        tx, "#" + UUID.randomUUID(), SagaRequests.encodeReply(reply, named), Duration.ZERO);
     return true;
   }
 
@@ -165,20 +180,63 @@ final class Signals implements SignalPort {
   }
 
   /** Passes a request to its saga, and returns when the saga has durably processed it. */
-  void deliver(TxId tx, byte[] request) {
-    Outcome<byte[]> outcome;
-    try {
-      outcome = runtime().get().request(tx, request).join().outcome();
-    } catch (CompletionException failed) {
-      throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
-    }
-    // The runtime reports success for a request that was still queued when its saga ended.
-    if (outcome instanceof Outcome.Done || outcome instanceof Outcome.Undone) {
-      for (SagaFact fact : SagaRequests.decode(tx, request)) {
-        if (fact instanceof SagaFact.Signaled signal) {
-          boolean unused = target(tx, log.read(tx), signal, Codec.bytes()).isNew();
-        }
+  private void deliver(TxId tx, byte[] request) {
+    scheduler.join(runtime().get().request(tx, request));
+  }
+
+  /** Makes one attempt to deliver a stored message. The future never fails: the relay retries. */
+  CompletableFuture<Boolean> deliverStored(SignalStore.Entry entry) {
+    return CompletableFuture.completedFuture(entry.body())
+        .thenCompose(request -> runtime().get().request(entry.tx(), request))
+        .handleAsync((standing, failure) -> settle(entry, failure), scheduler::execute)
+        .exceptionally(
+            failure -> {
+              // The runtime logs an outage and a saga that it cannot load.
+              SignalRelay.LOG.debug("signal will be delivered again tx={}", entry.tx(), failure);
+              return false;
+            });
+  }
+
+  /** Marks a message as delivered unless its saga still needs it, and returns whether it did. */
+  private boolean settle(SignalStore.Entry entry, @Nullable Throwable failure) {
+    if (failure != null) {
+      if (!(failure.getCause() instanceof RequestRefusedException refused)) {
+        throw new CompletionException(failure);
       }
+      if (mayApplyLater(entry.tx(), entry.body())) {
+        warnOfUnreadable(entry.tx(), refused);
+        return false;
+      }
+      SignalRelay.LOG.warn(
+          "stored signal discarded tx={} cause={}", entry.tx(), refused.getMessage());
+    }
+    requireNonNull(store).markDelivered(entry.tx(), entry.slot());
+    return true;
+  }
+
+  private void warnOfUnreadable(TxId tx, RequestRefusedException refused) {
+    long nowNanos = scheduler.ticker().nanos();
+    if (nowNanos - nextWarningNanos >= 0) {
+      nextWarningNanos = nowNanos + WARNING_INTERVAL.toNanos();
+      SignalRelay.LOG.warn(
+          "message left to another release tx={} cause={}", tx, refused.getMessage());
+    }
+  }
+
+  private boolean mayApplyLater(TxId tx, byte[] request) {
+    List<LogRecord> history = log.read(tx);
+    return !history.isEmpty()
+        && ProtocolId.of(history.getFirst()).family().equals(SagaDefinition.FAMILY)
+        && ledgerOf(history)
+            .map(ledger -> SagaRequests.mayApplyLater(ledger, request))
+            .orElse(true);
+  }
+
+  private static Optional<SagaLedger> ledgerOf(List<LogRecord> history) {
+    try {
+      return Optional.of(SagaHistory.read(history).ledger());
+    } catch (UnreadableHistoryException ofNewerRelease) {
+      return Optional.empty();
     }
   }
 
@@ -195,85 +253,9 @@ final class Signals implements SignalPort {
   @Override
   public Verdict closeSlot(TxId tx, SagaLedger ledger, String step) {
     byte[] winner =
-        requireNonNull(store).putIfAbsent(tx, slot(ledger, step), CLOSED, Duration.ZERO);
+        requireNonNull(store)
+            .putIfAbsent(
+                tx, AddressedSignal.slot(ledger, step), AddressedSignal.CLOSED, Duration.ZERO);
     return winner.length == 0 ? new Verdict.No(TIMED_OUT) : new Verdict.Ok(winner);
-  }
-
-  /**
-   * A wait that an operator retries after its timeout gets a new slot; a renamed one keeps its own.
-   */
-  private static String slot(SagaLedger ledger, String step) {
-    StepFlow flow = ledger.flow(step);
-    return Objects.requireNonNullElse(flow.firstName(), step) + "#" + flow.timeouts();
-  }
-
-  /** A signal and the saga that it is for. */
-  private record Target(TxId tx, SagaLedger ledger, SagaFact.Signaled signal, Codec<?> codec) {
-
-    boolean isNew() {
-      return SagaRequests.isNew(tx, ledger, signal, codec);
-    }
-
-    String slot() {
-      return Signals.slot(ledger, signal.step());
-    }
-
-    /** A late sender closes the slot itself, which also finds an earlier copy of its signal. */
-    byte[] offer(Instant now) {
-      Instant until = ledger.flow(signal.step()).until();
-      return until == null || now.isBefore(until) ? SagaRequests.encode(signal) : CLOSED;
-    }
-
-    byte[] requireWon(byte[] winner) {
-      if (winner.length == 0) {
-        throw SagaRequests.refused(tx, signal, TIMED_OUT);
-      }
-      SagaFact.Signaled first = (SagaFact.Signaled) SagaRequests.decode(tx, winner).getFirst();
-      SagaRequests.requireSame(tx, signal, first.value(), codec);
-      return winner;
-    }
-  }
-
-  /**
-   * Reads a saga with its definition if that is registered here, and otherwise from its records
-   * alone.
-   */
-  private Target target(
-      TxId tx, List<LogRecord> records, SagaFact.Signaled signal, Codec<?> senders) {
-    if (records.isEmpty()
-        || !ProtocolId.of(records.getFirst()).family().equals(SagaDefinition.FAMILY)) {
-      throw new IllegalArgumentException("id: %s (expected: a saga in this log)".formatted(tx));
-    }
-    try {
-      SagaHistory history = SagaHistory.read(records);
-      SagaDefinition<?> reader = readerOf(history);
-      if (reader == null) {
-        SagaLedger ledger = history.ledger();
-        return new Target(tx, ledger, signal.to(ledger.currentName(signal.step())), senders);
-      }
-      SagaState<?> state =
-          history.resume(reader, new Recovery(records, Epoch.NONE, signal.at(), false)).state();
-      SagaShape<?> shape = state.definition().shape();
-      String step = state.currentName(signal.step());
-      return new Target(
-          tx,
-          state.ledger(),
-          signal.to(step),
-          shape.has(step) ? shape.step(step).codec() : senders);
-    } catch (UnreadableHistoryException unreadable) {
-      throw new IllegalStateException(
-          "saga %s cannot be loaded: %s".formatted(tx, unreadable.getMessage()), unreadable);
-    }
-  }
-
-  private @Nullable SagaDefinition<?> readerOf(SagaHistory history) {
-    ProtocolId id =
-        new ProtocolId(SagaDefinition.FAMILY, history.id().name(), history.ledger().version());
-    return definitions.stream()
-        .filter(each -> each.protocol().reads(id))
-        .max(
-            Comparator.comparingInt(
-                each -> each.id().equals(id) ? Integer.MAX_VALUE : each.id().version()))
-        .orElse(null);
   }
 }

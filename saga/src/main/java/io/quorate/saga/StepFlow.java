@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param signal the value that was sent to it
  * @param timeouts the number of its waits for a signal that have timed out
  * @param items the encoded items of a {@code forEach}
- * @param firstName its name before any migration; {@code null} if it has not been migrated
- * @param calledAs the name under which it may have called its participant before a migration
+ * @param names its names before migrations
  */
 record StepFlow(
     @Nullable Boolean isSelected,
@@ -21,43 +20,35 @@ record StepFlow(
     byte @Nullable [] signal,
     int timeouts,
     @Nullable List<byte[]> items,
-    @Nullable String firstName,
-    @Nullable String calledAs) {
+    StepNames names) {
 
-  static final StepFlow NONE = new StepFlow(null, null, null, 0, null, null, null);
+  static final StepFlow NONE = new StepFlow(null, null, null, 0, null, StepNames.NONE);
 
   boolean isSkipped() {
     return isSelected != null && !isSelected;
   }
 
   StepFlow selected(boolean value) {
-    return new StepFlow(value, until, signal, timeouts, items, firstName, calledAs);
+    return new StepFlow(value, until, signal, timeouts, items, names);
   }
 
   StepFlow waitingUntil(@Nullable Instant value) {
-    return new StepFlow(isSelected, value, signal, timeouts, items, firstName, calledAs);
+    return new StepFlow(isSelected, value, signal, timeouts, items, names);
   }
 
   StepFlow signaled(byte[] value) {
-    return new StepFlow(isSelected, until, value, timeouts, items, firstName, calledAs);
+    return new StepFlow(isSelected, until, value, timeouts, items, names);
   }
 
   StepFlow timedOut() {
-    return new StepFlow(isSelected, null, signal, timeouts + 1, items, firstName, calledAs);
+    return new StepFlow(isSelected, null, signal, timeouts + 1, items, names);
   }
 
   StepFlow withItems(List<byte[]> value) {
-    return new StepFlow(isSelected, until, signal, timeouts, value, firstName, calledAs);
+    return new StepFlow(isSelected, until, signal, timeouts, value, names);
   }
 
-  StepFlow migratedFrom(String name, boolean hasBegun) {
-    return new StepFlow(
-        isSelected,
-        until,
-        signal,
-        timeouts,
-        items,
-        firstName == null ? name : firstName,
-        calledAs == null && hasBegun ? name : calledAs);
+  StepFlow with(StepNames value) {
+    return new StepFlow(isSelected, until, signal, timeouts, items, value);
   }
 }

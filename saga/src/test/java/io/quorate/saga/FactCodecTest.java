@@ -44,7 +44,8 @@ class FactCodecTest {
                 new SagaFact.Refused("a", "no"),
                 new SagaFact.Decided("why", List.of("a", "b")),
                 new SagaFact.Undone("a"),
-                new SagaFact.Migrated(1, 2, Map.of("a", "b", "c", "d"), new byte[] {9}, OUTLINE),
+                new SagaFact.Migrated(
+                    1, 2, Map.of("a", "b", "c", "d"), new byte[] {9}, OUTLINE, List.of()),
                 new SagaFact.Ended(true),
                 new SagaFact.Ended(false)));
     for (Verdict verdict :

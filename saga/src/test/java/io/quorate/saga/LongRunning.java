@@ -101,23 +101,23 @@ abstract class LongRunning extends Running {
     restart(saga);
   }
 
-  /** Stops all instances, and starts them again with this definition. */
-  void restart(SagaDefinition<?> saga) throws Exception {
+  /** Stops all instances, and starts them again with these definitions. */
+  void restart(SagaDefinition<?>... sagas) throws Exception {
     stop();
     logs.forEach(TransactionLog::close);
     logs.clear();
     instances.clear();
     RuntimeConfig config = Replicas.CONFIG.observedBy(events::add);
     switch (setup) {
-      case FILE -> instances.add(opened(SagaCoordinator.open(fileLog(), config, saga)));
-      case H2 -> instances.add(opened(SagaCoordinator.open(jdbcLog(), config, saga)));
+      case FILE -> instances.add(opened(SagaCoordinator.open(fileLog(), config, sagas)));
+      case H2 -> instances.add(opened(SagaCoordinator.open(jdbcLog(), config, sagas)));
       case POSTGRES_STANDBY -> {
-        instances.add(opened(SagaCoordinator.open(jdbcLog(), config, saga)));
-        instances.add(opened(SagaCoordinator.join(jdbcLog(), config.withOwner("standby"), saga)));
+        instances.add(opened(SagaCoordinator.open(jdbcLog(), config, sagas)));
+        instances.add(opened(SagaCoordinator.join(jdbcLog(), config.withOwner("standby"), sagas)));
       }
       case POSTGRES_REPLICAS -> {
-        instances.add(opened(SagaCoordinator.share(jdbcLog(), config, saga)));
-        instances.add(opened(SagaCoordinator.share(jdbcLog(), config, saga)));
+        instances.add(opened(SagaCoordinator.share(jdbcLog(), config, sagas)));
+        instances.add(opened(SagaCoordinator.share(jdbcLog(), config, sagas)));
       }
     }
   }

@@ -12,6 +12,7 @@ import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.ResolutionRefusedException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -251,5 +252,32 @@ class TestSagasTest extends LongRunning {
 
     assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Done.class);
     assertThat(calls).containsExactly("hold");
+  }
+
+  @Test
+  void a_duplicate_unknown_reply_that_names_its_attempt_uses_up_no_other() {
+    List<Integer> attempts = new ArrayList<>();
+    var check =
+        Step.on(String.class)
+            .pivotRequest("check", Void.class, (call, input) -> attempts.add(call.attempt()));
+    var saga =
+        SagaDefinition.named("order", 1, String.class)
+            .then(check.replyTimeout(Duration.ofDays(1)))
+            .build();
+    TxId id = new TxId("order/1");
+    String key = "order/1#check/TRY";
+    try (TestSagas test = TestSagas.open(saga)) {
+      test.run(saga, id, "lamp");
+      for (int copy = 0; copy < 5; copy++) {
+        test.coordinator().reply(key, 1, new Verdict.Unknown("timeout"));
+        test.advance(Duration.ofMinutes(10));
+      }
+      test.coordinator().reply(key, 1, new Verdict.Ok(new byte[0]));
+
+      assertThat(attempts).containsExactly(1, 2);
+      assertThat(test.outcome(id)).isInstanceOf(Outcome.Done.class);
+      assertThatThrownBy(() -> test.coordinator().reply(key, 0, new Verdict.No("no")))
+          .hasMessage("attempt: 0 (expected: >= 1)");
+    }
   }
 }

@@ -115,7 +115,7 @@ final class StartHandler {
     ResumePoint point = ownership.reload(start.tx()).orElse(null);
     if (point == null) {
       awaitOwner(start, live);
-    } else if (acceptOrReject(start, point.history().getFirst())) {
+    } else if (acceptOrReject(start, point.history())) {
       live.resume(point);
       live.reportOutcomeIfKnown();
     } else {
@@ -131,7 +131,7 @@ final class StartHandler {
       retryAfterExpiry(start, live);
       return;
     }
-    if (acceptOrReject(start, history.getFirst())) {
+    if (acceptOrReject(start, history)) {
       Outcome<byte[]> outcome = views.standing(start.tx(), history).outcome();
       if (outcome instanceof Outcome.Pending<byte[]> pending) {
         waiters.remember(pending);
@@ -143,8 +143,7 @@ final class StartHandler {
   }
 
   private void attach(Start start, LiveTransaction<?> live) {
-    LogRecord first = live.firstRecord();
-    if (first != null && Views.difference(start.protocol(), first, start.input()) == null) {
+    if (matchesFirstRecord(start, live)) {
       // Needs no job, so repeated starts cannot fill the mailbox. The caller cannot miss the
       // outcome, because a state is published before its outcome is reported.
       events.addCaller(start.tx(), start.caller());
@@ -161,13 +160,21 @@ final class StartHandler {
         });
   }
 
+  private static boolean matchesFirstRecord(Start start, LiveTransaction<?> live) {
+    LogRecord first = live.firstRecord();
+    return first != null
+        && Views.difference(start.protocol(), List.of(first), start.input()) == null;
+  }
+
   private void attachInJob(Start start, LiveTransaction<?> live) {
     events.addCaller(start.tx(), start.caller());
     LogRecord first = live.firstRecord();
-    List<LogRecord> history = first == null ? log.read(start.tx()) : List.of(first);
+    // The later records are needed if a migration has converted the input.
+    List<LogRecord> stored = matchesFirstRecord(start, live) ? List.of() : log.read(start.tx());
+    List<LogRecord> history = stored.isEmpty() && first != null ? List.of(first) : stored;
     if (history.isEmpty()) {
       retryAfterExpiry(start, live);
-    } else if (acceptOrReject(start, history.getFirst())) {
+    } else if (acceptOrReject(start, history)) {
       live.reportOutcomeIfKnown();
     }
   }
@@ -179,9 +186,9 @@ final class StartHandler {
     retry(start);
   }
 
-  /** Returns whether the start matches this first record, and fails the caller if it does not. */
-  private boolean acceptOrReject(Start start, LogRecord first) {
-    String difference = Views.difference(start.protocol(), first, start.input());
+  /** Returns whether the start matches this history, and fails the caller if it does not. */
+  private boolean acceptOrReject(Start start, List<LogRecord> history) {
+    String difference = Views.difference(start.protocol(), history, start.input());
     if (difference != null) {
       waiters.fail(start.tx(), start.caller(), new ReusedIdException(start.tx(), difference));
     }

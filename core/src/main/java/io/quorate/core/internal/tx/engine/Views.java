@@ -1,6 +1,7 @@
 package io.quorate.core.internal.tx.engine;
 
 import io.quorate.core.internal.tx.CurrentVersion;
+import io.quorate.core.internal.tx.MigratingProtocol;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
@@ -147,13 +148,19 @@ public final class Views {
 
   /** How a start differs from the transaction that has its id; {@code null} where it does not. */
   static @Nullable String difference(
-      TransactionProtocol<?> protocol, LogRecord begin, byte[] input) {
+      TransactionProtocol<?> protocol, List<LogRecord> history, byte[] input) {
+    LogRecord begin = history.getFirst();
     ProtocolId id = ProtocolId.of(begin);
     if (!id.family().equals(protocol.id().family()) || !id.name().equals(protocol.id().name())) {
       return "another definition, " + id;
     }
     try {
-      return protocol.isSameInput(protocol.input(begin), input) ? null : "another input";
+      boolean isSame =
+          protocol.isSameInput(protocol.input(begin), input)
+              || (protocol instanceof MigratingProtocol migrating
+                  && !CurrentVersion.of(history).equals(id)
+                  && protocol.isSameInput(migrating.currentInput(history), input));
+      return isSame ? null : "another input";
     } catch (UnreadableHistoryException unreadable) {
       return "a start that cannot be read: " + unreadable.getMessage();
     }
@@ -165,7 +172,7 @@ public final class Views {
     String differs =
         history.isEmpty()
             ? "a start that is not visible here"
-            : difference(protocol, history.getFirst(), input);
+            : difference(protocol, history, input);
     if (differs != null) {
       throw new ReusedIdException(tx, differs);
     }

@@ -1,0 +1,138 @@
+package io.quorate.saga;
+
+import io.quorate.core.internal.tx.CurrentVersion;
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.machine.Recovery;
+import io.quorate.core.tx.machine.UnreadableHistoryException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A signal as its sender sees it, with the saga that it is for.
+ *
+ * @param ledger the saga's facts, after the migration that the sender's release would apply
+ * @param signal addressed to the step's name in that ledger
+ * @param recordedName the step's name in the stored records, which every possible owner knows
+ */
+record AddressedSignal(
+    TxId tx, SagaLedger ledger, SagaFact.Signaled signal, String recordedName, Codec<?> codec) {
+  /** The content of a slot that a timeout has filled. */
+  static final byte[] CLOSED = {};
+
+  /** Reads the saga with its definition if that is registered, and otherwise from its records. */
+  static AddressedSignal of(
+      TxId tx,
+      List<LogRecord> records,
+      List<SagaDefinition<?>> registered,
+      SagaFact.Signaled signal,
+      Codec<?> senders) {
+    if (records.isEmpty()
+        || !ProtocolId.of(records.getFirst()).family().equals(SagaDefinition.FAMILY)) {
+      throw new IllegalArgumentException("id: %s (expected: a saga in this log)".formatted(tx));
+    }
+    try {
+      SagaHistory history = SagaHistory.read(records);
+      ProtocolId current = CurrentVersion.of(records);
+      List<SagaDefinition<?>> versions =
+          registered.stream().filter(each -> each.id().name().equals(current.name())).toList();
+      SagaDefinition<?> reader = readerOf(current, versions);
+      if (reader == null) {
+        String step = nameIn(history.ledger(), signal.step(), versions);
+        return new AddressedSignal(tx, history.ledger(), signal.to(step), step, senders);
+      }
+      SagaState<?> state =
+          history.resume(reader, new Recovery(records, Epoch.NONE, signal.at(), false)).state();
+      SagaShape<?> shape = state.definition().shape();
+      String step = nameIn(state.ledger(), state.currentName(signal.step()), versions);
+      List<String> former = state.ledger().flow(step).names().former();
+      boolean isRenamedHere =
+          state.ledger().version() != current.version()
+              && !former.isEmpty()
+              && state.currentName(former.getLast()).equals(step);
+      return new AddressedSignal(
+          tx,
+          state.ledger(),
+          signal.to(step),
+          isRenamedHere ? former.getLast() : step,
+          shape.has(step) ? shape.step(step).codec() : senders);
+    } catch (UnreadableHistoryException unreadable) {
+      throw new IllegalStateException(
+          "saga %s cannot be loaded: %s".formatted(tx, unreadable.getMessage()), unreadable);
+    }
+  }
+
+  private static @Nullable SagaDefinition<?> readerOf(
+      ProtocolId id, List<SagaDefinition<?>> versions) {
+    return versions.stream()
+        .filter(each -> each.protocol().reads(id))
+        .max(
+            Comparator.comparingInt(
+                each -> each.id().equals(id) ? Integer.MAX_VALUE : each.id().version()))
+        .orElse(null);
+  }
+
+  /**
+   * Translates a name of a newer version than the saga's, by following the migrations backwards.
+   */
+  private static String nameIn(SagaLedger ledger, String name, List<SagaDefinition<?>> versions) {
+    List<String> candidates = new ArrayList<>(List.of(name));
+    for (int i = 0; i < candidates.size(); i++) {
+      String candidate = candidates.get(i);
+      if (ledger.outline(ledger.currentName(candidate)) != null) {
+        return ledger.currentName(candidate);
+      }
+      versions.stream()
+          .flatMap(version -> version.migrations().values().stream())
+          .flatMap(migration -> migration.oldNameOf(candidate).stream())
+          .sorted()
+          .filter(old -> !candidates.contains(old))
+          .forEachOrdered(candidates::add);
+    }
+    return name;
+  }
+
+  /**
+   * A wait that an operator retries after its timeout gets a new slot; a renamed one keeps its own.
+   */
+  static String slot(SagaLedger ledger, String step) {
+    StepFlow flow = ledger.flow(step);
+    List<String> former = flow.names().former();
+    return (former.isEmpty() ? step : former.getFirst()) + "#" + flow.timeouts();
+  }
+
+  String slot() {
+    return slot(ledger, signal.step());
+  }
+
+  /** See {@link SagaRequests#isNew}. */
+  boolean isNew() {
+    return SagaRequests.isNew(tx, ledger, signal, codec);
+  }
+
+  /** A late sender closes the slot itself, which also finds an earlier copy of its signal. */
+  byte[] offer(Instant now) {
+    Instant until = ledger.flow(signal.step()).until();
+    return until == null || now.isBefore(until)
+        ? SagaRequests.encode(signal.to(recordedName))
+        : CLOSED;
+  }
+
+  /**
+   * Returns the content of the slot, or refuses the signal if that is a timeout or another value.
+   */
+  byte[] requireWon(byte[] winner) {
+    if (winner.length == 0) {
+      throw SagaRequests.refused(tx, signal, SignalPort.TIMED_OUT);
+    }
+    SagaFact.Signaled first = (SagaFact.Signaled) SagaRequests.decode(tx, winner).getFirst();
+    SagaRequests.requireSame(tx, signal, first.value(), codec);
+    return winner;
+  }
+}

@@ -1,0 +1,147 @@
+package io.quorate.saga;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.internal.tx.CurrentVersion;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.machine.Resolution;
+import io.quorate.core.tx.machine.UnreadableHistoryException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The idempotency keys of a step that was renamed before its result was recorded. */
+class RenamedStepTest {
+  private final Steps<String> steps = Step.on(String.class);
+  private final List<String> keys = new ArrayList<>();
+  private final SagaDefinition<String> v1 = order(1, "hold").build();
+  private final SagaDefinition<String> v2 =
+      order(2, "keep")
+          .migrate(Migration.<String>from(1).keep("check", "pay").rename("hold", "keep"))
+          .build();
+
+  private SagaBuilder<String> order(int version, String name) {
+    Step.Work<String> note = (call, input) -> keys.add(call.key());
+    return SagaDefinition.named("order", version, String.class)
+        .then(steps.compensatable("check", note, note))
+        .then(steps.compensatable(name, note, note))
+        .then(steps.pivot("pay", note));
+  }
+
+  /** Rewrites the migration as the releases before the mark stored it, and recovers the saga. */
+  private static void removeMark(Driven<String> saga) throws UnreadableHistoryException {
+    for (LogRecord old : List.copyOf(saga.records().subList(1, saga.records().size()))) {
+      List<SagaFact> facts =
+          FactCodec.decode(old.body(), 0).stream()
+              .map(
+                  fact ->
+                      fact instanceof SagaFact.Migrated migrated
+                          ? migrated.keepingKeys(List.of())
+                          : fact)
+              .toList();
+      saga.records()
+          .set(
+              old.seq(),
+              new LogRecord(
+                  old.tx(),
+                  old.seq(),
+                  old.kind(),
+                  old.force(),
+                  old.due(),
+                  old.locks(),
+                  FactCodec.encode(new byte[0], facts)));
+    }
+    saga.crash(true);
+  }
+
+  @Test
+  void action_and_compensation_keep_the_old_name() {
+    var saga = Driven.begin(v1, "lamp").ok("check").crash(true, v2).perform("keep");
+
+    saga.crash(true).reply("pay", Driven.NO).perform("~keep");
+
+    assertThat(keys).containsExactly("tx/1#hold/TRY", "tx/1#hold/CANCEL");
+    assertThat(CurrentVersion.of(saga.records())).isEqualTo(v2.id());
+  }
+
+  @Test
+  void a_step_whose_lazy_result_was_lost_keeps_the_old_name() {
+    var lazy = order(1, "hold").durability(Durability.START_DURABLE).build();
+
+    Driven.begin(lazy, "lamp")
+        .ok("check")
+        .perform("hold")
+        .crash(false, v2)
+        .ok("check")
+        .perform("keep");
+
+    assertThat(keys).containsExactly("tx/1#hold/TRY", "tx/1#hold/TRY");
+  }
+
+  @Test
+  void after_an_unmarked_migration_the_compensation_parks_and_a_retry_uses_both_names()
+      throws Exception {
+    var saga = Driven.begin(v1, "lamp").ok("check").crash(true, v2).ok("keep");
+    removeMark(saga);
+
+    saga.reply("pay", Driven.NO);
+    assertThat(saga.told(Outcome.Parked.class).why()).contains("as hold or as keep");
+    saga.resolve("keep", Resolution.Action.RETRY).crash(true).perform("~keep").ok("~check");
+
+    assertThat(keys).containsExactly("tx/1#keep/CANCEL", "tx/1#hold/CANCEL");
+    assertThat(saga.told()).isInstanceOf(Outcome.Undone.class);
+  }
+
+  @Test
+  void after_an_unmarked_migration_the_action_is_not_repeated_without_an_operator()
+      throws Exception {
+    var saga = Driven.begin(v1, "lamp").ok("check").crash(true, v2);
+    removeMark(saga);
+
+    assertThat(saga.calls()).isEmpty();
+    saga.resolve("keep", Resolution.Action.RETRY)
+        .perform("keep")
+        .forgetTold()
+        .reply("pay", Driven.NO);
+
+    assertThat(keys).containsExactly("tx/1#hold/TRY");
+    assertThat(saga.told(Outcome.Parked.class).why()).contains("under each name");
+  }
+
+  @Test
+  void a_step_that_was_done_before_an_unmarked_migration_keeps_the_old_name() throws Exception {
+    var saga = Driven.begin(v1, "lamp").ok("check").ok("hold").crash(true, v2);
+    removeMark(saga);
+
+    saga.reply("pay", Driven.NO).perform("~keep");
+
+    assertThat(keys).containsExactly("tx/1#hold/CANCEL");
+  }
+
+  @Test
+  void a_retired_step_is_compensated_after_a_second_migration() {
+    var check = v1.steps().get(0);
+    var pay = v1.steps().get(2);
+    var retiring = Migration.<String>from(1).keep("check", "pay").retire(v1.steps().get(1));
+    var second =
+        SagaDefinition.named("order", 2, String.class)
+            .then(check)
+            .then(pay)
+            .migrate(retiring)
+            .build();
+    var third =
+        SagaDefinition.named("order", 3, String.class)
+            .then(check)
+            .then(pay)
+            .migrate(retiring)
+            .migrate(Migration.<String>from(2).keep("check", "pay"))
+            .build();
+    var saga =
+        Driven.begin(v1, "lamp").ok("check").ok("hold").crash(true, second).crash(true, third);
+
+    saga.reply("pay", Driven.NO).ok("~check").perform("~hold");
+
+    assertThat(keys).containsExactly("tx/1#hold/CANCEL");
+  }
+}
