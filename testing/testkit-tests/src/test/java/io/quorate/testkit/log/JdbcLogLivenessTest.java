@@ -179,6 +179,29 @@ final class JdbcLogLivenessTest {
   }
 
   @Test
+  void a_takeover_spares_the_sessions_that_share_the_row_of_another_shard() throws Exception {
+    first.acquire("first", LEASE);
+    try (JdbcHome other = new JdbcHome(JdbcHome.postgres(), log -> log.tablePrefix(PREFIX));
+        Connection one = other.connection();
+        Connection two = other.connection()) {
+      other.open().close();
+      for (Connection session : List.of(one, two)) {
+        session.setAutoCommit(false);
+        number(
+            session,
+            "select number from %sepoch where shard = '%s' for key share"
+                .formatted(PREFIX, other.shard()));
+      }
+      try (Connection blocking = silentSession("for share")) {
+        takeOver(LEASE);
+        assertThatThrownBy(blocking::commit).isInstanceOf(SQLException.class);
+      }
+
+      assertThat(number(one, "select 1") + number(two, "select 1")).isEqualTo(2);
+    }
+  }
+
+  @Test
   void a_silent_standby_is_terminated_and_the_applications_transactions_are_not() throws Exception {
     Epoch epoch = first.acquire("first", LEASE);
     try (Connection application = home.connection();

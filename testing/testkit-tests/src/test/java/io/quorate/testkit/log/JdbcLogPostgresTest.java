@@ -42,6 +42,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the log uses PostgreSQL: round trips, settings, connections, tables. */
 final class JdbcLogPostgresTest {
@@ -171,10 +173,12 @@ final class JdbcLogPostgresTest {
     }
   }
 
-  @Test
-  void asynchronous_commit_of_a_role_weakens_nothing_the_log_calls_durable() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"off", "local"})
+  void asynchronous_commit_of_a_role_weakens_nothing_the_log_calls_durable(String setting)
+      throws Exception {
     String prefix = PostgresServer.uniqueName("relaxed_") + "_";
-    JdbcHome.Server relaxed = JdbcHome.postgres("-c synchronous_commit=off");
+    JdbcHome.Server relaxed = JdbcHome.postgres("-c synchronous_commit=" + setting);
     try (JdbcHome home = new JdbcHome(relaxed, b -> b.tablePrefix(prefix));
         JdbcTransactionLog log = home.open()) {
       Postgres.shared()

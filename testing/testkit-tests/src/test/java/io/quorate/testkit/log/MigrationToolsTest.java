@@ -36,6 +36,7 @@ final class MigrationToolsTest {
           "META-INF/quorate/sql/log/postgresql.sql",
           "META-INF/quorate/sql/barrier/postgresql.sql",
           "META-INF/quorate/sql/log/postgresql-replicas.sql",
+          "META-INF/quorate/sql/log/postgresql-identity.sql",
           "META-INF/quorate/sql/log/postgresql-signals.sql",
           "META-INF/quorate/sql/log/postgresql-search.sql",
           "META-INF/quorate/sql/log/postgresql-indexes.sql");

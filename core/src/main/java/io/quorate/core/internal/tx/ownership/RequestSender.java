@@ -65,7 +65,9 @@ final class RequestSender {
     if (open.size() >= config.liveMax()) {
       throw new OverloadedException(head.tx(), config.liveMax());
     }
-    long id = lastId.incrementAndGet();
+    // Owners serve the requests of all senders in the order of these numbers.
+    long nowMicros = input.now().toEpochMilli() * 1_000;
+    long id = lastId.updateAndGet(last -> Math.max(last + 1, nowMicros));
     open.put(
         id,
         new Outgoing(

@@ -69,6 +69,7 @@ final class AppendStatement {
       exists (select from {epoch} e, {member} m, given g where e.shard = g.shard and m.shard = g.shard
         and e.owner = ?
         and m.number = ?
+        and m.owner = ?
         and m.renewals < g.renewals_limit
         for key share of e, m)
       """;
@@ -207,6 +208,7 @@ final class AppendStatement {
     for (Member member : plan.members()) {
       parameters.add(member.groupName());
       parameters.add(member.number());
+      parameters.add(member.identity());
     }
     TagRows tags = TagRows.of(plan);
     parameters.addAll(tags.parameters());

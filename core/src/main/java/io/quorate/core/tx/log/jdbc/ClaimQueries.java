@@ -18,7 +18,8 @@ final class ClaimQueries {
   /**
    * A compare-and-set on owner and token. An owner that was no member at the time of the poll never
    * becomes one, so the list of members need not be read again. The new token is drawn after the
-   * heads are locked, and is therefore larger than any that they have had.
+   * heads are locked, and is therefore larger than any that they have had, even if the counter has
+   * gone back.
    */
   private static String claimSql(TableNames names) {
     return """
@@ -30,7 +31,7 @@ final class ClaimQueries {
         for no key update skip locked) h
       where exists (%4$s)),
     drawn as (
-      update %1$s set number = number + 1, %5$s
+      update %1$s set number = greatest(number, (select max(epoch) from picked)) + 1, %5$s
       where shard = ? and (select count(*) from picked) > 0 returning number),
     claimed as (
       update %2$s set held = ?, epoch = (select number from drawn)
@@ -68,9 +69,9 @@ final class ClaimQueries {
         """
         update %s h set held = given.held from unnest(?, ?, ?) as given (tx, epoch, held)
         where shard = ? and h.tx = given.tx and h.epoch = given.epoch and h.held = ?
-          and h.tx = any(?)
+          and h.tx = any(?) and %s
         """
-            .formatted(names.head());
+            .formatted(names.head(), MemberTable.isMember(names));
   }
 
   List<Membership.Claim> claim(
@@ -88,6 +89,7 @@ final class ClaimQueries {
             shard,
             member.groupName(),
             member.number(),
+            member.identity(),
             shard,
             member.number(),
             shard),
@@ -138,6 +140,9 @@ final class ClaimQueries {
         all.stream().map(each -> each.isComplete() ? member.released() : 0).toArray(Long[]::new),
         shard,
         member.number(),
-        ids);
+        ids,
+        shard,
+        member.number(),
+        member.identity());
   }
 }

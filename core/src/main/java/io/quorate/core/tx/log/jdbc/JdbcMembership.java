@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /** A {@link Membership} on PostgreSQL. */
 final class JdbcMembership implements Membership {
@@ -26,6 +27,8 @@ final class JdbcMembership implements Membership {
   private final PollQuery poll;
   private final ClaimQueries claims;
   private final String inbox;
+  private final String isMember;
+  private final RewindGuard guard;
   private final AtomicReference<Epoch> newest;
 
   JdbcMembership(
@@ -34,18 +37,21 @@ final class JdbcMembership implements Membership {
       Database database,
       LogClock clock,
       AppendQueue queue,
+      RewindGuard guard,
       Member member,
       Epoch epoch) {
     this.shard = shard;
     this.database = database;
     this.clock = clock;
     this.queue = queue;
+    this.guard = guard;
     this.member = member;
     this.epoch = epoch;
     members = new MemberTable(shard, names);
     poll = new PollQuery(shard, names, member, clock);
     claims = new ClaimQueries(shard, names, member);
     inbox = names.inbox();
+    isMember = MemberTable.isMember(names);
     newest = new AtomicReference<>(epoch);
   }
 
@@ -60,13 +66,15 @@ final class JdbcMembership implements Membership {
   }
 
   private void observe(Epoch seen) {
+    guard.detector().onIssued(seen.number(), member.groupName());
     newest.updateAndGet(known -> known.compareTo(seen) < 0 ? seen : known);
   }
 
   @Override
   public Poll poll(Filter filter) throws FencedException {
     Instant now = clock.now(database::update);
-    PollQuery.Result result = database.attempt("poll", on -> poll.run(on, filter, now));
+    PollQuery.Result result =
+        guard.checked(() -> database.attempt("poll", on -> poll.run(on, filter, now)));
     if (result.isFenced()) {
       throw new FencedException(epoch, result.newest());
     }
@@ -123,26 +131,29 @@ final class JdbcMembership implements Membership {
   @Override
   public void send(long id, TxId tx, byte[] request) {
     update(
-        "insert into %s (shard, sender, id, tx, request) values (?, ?, ?, ?, ?) on conflict do"
-            + " nothing",
+        "insert into %s (shard, sender, id, tx, request) select ?, ?, ?, ?, ? where %s on conflict do nothing",
         shard, member.number(), id, tx.value(), request);
   }
 
   @Override
   public void respond(MessageId id, byte[] response) {
     update(
-        "update %s set response = ? where shard = ? and sender = ? and id = ? and response is null",
+        "update %s set response = ? where shard = ? and sender = ? and id = ? and response is null and %s",
         response, shard, id.sender(), id.id());
   }
 
   @Override
   public void delete(Collection<Long> ids) {
     update(
-        "delete from %s where shard = ? and sender = ? and id = any(?)",
+        "delete from %s where shard = ? and sender = ? and id = any(?) and %s",
         shard, member.number(), ids.toArray(Long[]::new));
   }
 
+  /** Has no effect for a former member, whose number may belong to another by now. */
   private void update(String sql, Object... parameters) {
-    database.attempt("inbox", on -> Statements.update(on, sql.formatted(inbox), parameters));
+    Object[] all =
+        Stream.concat(Stream.of(parameters), Stream.of(shard, member.number(), member.identity()))
+            .toArray();
+    database.attempt("inbox", on -> Statements.update(on, sql.formatted(inbox, isMember), all));
   }
 }

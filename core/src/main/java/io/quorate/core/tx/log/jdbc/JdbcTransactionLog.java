@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +55,10 @@ import org.slf4j.LoggerFactory;
  * results of subsequent reads are final. A {@code LAZY} append returns immediately if this instance
  * has written to the transaction before; otherwise it waits like a {@code FORCED} one.
  *
+ * <p><b>Failover.</b> The log needs synchronous replication. If it loses commits while a
+ * coordinator is running, that coordinator logs an error with the IDs that it knows to be affected,
+ * and raises the fencing tokens above the lost ones.
+ *
  * <p><b>Retention.</b> The active coordinator deletes transactions that finished more than {@link
  * JdbcLogConfig#retention()} ago, in small batches that run concurrently with appends.
  *
@@ -65,8 +68,9 @@ import org.slf4j.LoggerFactory;
  * {@link TableVersionException}.
  *
  * <p><b>Time.</b> {@link #now} starts from the database clock, advances with the ticker, and is
- * slewed towards the database clock. On the active coordinator, it stands still while the database
- * is unavailable for more than two seconds.
+ * slewed towards the database clock. An equal replica that is more than a second behind steps
+ * forward. On the active coordinator, it stands still while the database is unavailable for more
+ * than two seconds.
  *
  * <p><b>Tables.</b> The database and schema of the tables are resolved once, when the log is
  * opened.
@@ -79,9 +83,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
-
-  /** Ten years: longer leases are cut to it, so that their end can be written as a time. */
-  private static final Duration LEASE_MAX = Duration.ofDays(3650);
 
   /** After this time closing goes on in the background: the database hangs. */
   private static final Duration CLOSE_MAX = Duration.ofSeconds(12);
@@ -101,7 +102,8 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private final JdbcDialect dialect;
   private final ReplicaGroup group;
   private final TableNames names;
-  private final Set<Epoch> acquired = ConcurrentHashMap.newKeySet();
+  private final ExclusiveEpochs exclusive;
+  private final RewindGuard guard;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private JdbcTransactionLog(
@@ -124,7 +126,10 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
             queue,
             new WriterSession(config.shard(), names, database, tables, clock));
     this.dialect = dialect;
-    this.group = new ReplicaGroup(config.shard(), names, database, leases, clock, queue);
+    this.guard = new RewindGuard(config, dialect, names, database);
+    this.exclusive =
+        new ExclusiveEpochs(config.shard(), names, database, timeouts, leases, clock, queue, guard);
+    this.group = new ReplicaGroup(config.shard(), names, database, leases, clock, queue, guard);
     this.purger = new Purger(config, this::purgeAsHolder);
   }
 
@@ -226,33 +231,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   @Override
   public Epoch acquire(String owner, Duration lease) throws EpochHeldException {
     ensureOpen();
-    Epoch asking = new Epoch(owner, 0); // checks the name
-    if (lease.isNegative() || lease.isZero()) {
-      throw new IllegalArgumentException("lease: " + lease + " (expected: > 0)");
-    }
-    Duration length = lease.compareTo(LEASE_MAX) < 0 ? lease : LEASE_MAX;
-    timeouts.follow(length);
-    Leases.Status status =
-        database.transact(
-            "acquire", versioned(connection -> leases.inspect(connection, asking.owner())));
-    if (status instanceof Leases.Free free) {
-      Database.Work<Leases.Status> take =
-          versioned(connection -> leases.acquire(connection, asking.owner(), length));
-      status =
-          free.wasReleased()
-              ? database.transact("acquire", take)
-              : database.takeOver("acquire", take);
-    }
-    if (status instanceof Leases.Held(String holder, Duration remaining)) {
-      throw new EpochHeldException("the log of shard " + config.shard(), holder, remaining);
-    }
-    Leases.Acquired taken = (Leases.Acquired) status;
-    clock.hold(taken.time());
-    queue.forgetHeads();
-    acquired.add(taken.epoch());
-    Instant unused = clock.now(database::update); // Raises the ceiling before any caller needs it.
-    LOG.info("epoch acquired: shard={} epoch={} lease={}", config.shard(), taken.epoch(), length);
-    return taken.epoch();
+    return exclusive.acquire(owner, lease);
   }
 
   /**
@@ -309,13 +288,6 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     return search;
   }
 
-  private <T> Database.Work<T> versioned(Database.Work<T> work) {
-    return connection -> {
-      TableVersion.require(connection, names);
-      return work.on(connection);
-    };
-  }
-
   @Override
   public void renew(Epoch epoch) throws FencedException {
     ensureOpen();
@@ -336,29 +308,9 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     }
     Member member = group.memberOf(epoch);
     if (member == null) {
-      giveUp(epoch);
+      exclusive.release(epoch);
     } else {
       group.leave(member);
-    }
-  }
-
-  private void giveUp(Epoch epoch) {
-    boolean isLatest = epoch.number() == latestAcquired();
-    acquired.remove(epoch);
-    Instant lastTime = isLatest ? clock.release() : Instant.MAX;
-    try {
-      database.transact(
-          "release",
-          connection -> {
-            leases.release(connection, epoch, lastTime);
-            return true;
-          });
-    } catch (LogUnavailableException away) {
-      LOG.warn(
-          "epoch not released: shard={} epoch={} cause={}",
-          config.shard(),
-          epoch,
-          away.getMessage());
     }
   }
 
@@ -369,7 +321,15 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     List<LogRecord> copy = PendingAppend.requireSequence(records);
     PendingAppend append = writer.append(epoch, group.memberOf(epoch), copy);
     if (append.awaited) {
-      append.await();
+      try {
+        append.await();
+      } catch (SequenceConflictException conflict) {
+        if (copy.getFirst().seq() > 0) {
+          guard.detector().onConflict(append.tx());
+        }
+        throw conflict;
+      }
+      guard.detector().onDurable(append.tx(), copy.getLast().seq());
     }
   }
 
@@ -438,6 +398,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
       if (!database.submit("submit", connection -> joinedBegin.tryInsert(connection, begin, now))) {
         throw SequenceConflictException.begun(begin.tx());
       }
+      guard.detector().onDurable(begin.tx(), 0);
     } catch (LogUnavailableException away) {
       throw new IndeterminateException(String.valueOf(away.getMessage()), away);
     }
@@ -479,13 +440,20 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     requireNonNull(epoch, "epoch");
     requireLimit(limit);
     Instant now = now();
-    Optional<List<TxHead>> due =
-        show(
-            "due",
-            connection ->
-                epoch.number() != Epoch.NONE.number() && leases.newest(connection) == epoch.number()
-                    ? Optional.of(queries.due(connection, epoch.number(), now, limit))
-                    : Optional.empty());
+    Database.Work<RewindGuard.Observed<Optional<List<TxHead>>>> query =
+        connection -> {
+          RewindGuard.Row row = guard.read(connection);
+          boolean holds =
+              row != null
+                  && row.number() == epoch.number()
+                  && epoch.number() != Epoch.NONE.number();
+          return new RewindGuard.Observed<>(
+              row,
+              holds
+                  ? Optional.of(queries.due(connection, epoch.number(), now, limit))
+                  : Optional.empty());
+        };
+    Optional<List<TxHead>> due = guard.checked(() -> show("due", query));
     if (due.isEmpty()) {
       throw new FencedException(epoch, newest());
     }
@@ -524,12 +492,8 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     return database.transact("purge", connection -> queries.purge(connection, before, limit));
   }
 
-  private long latestAcquired() {
-    return acquired.stream().mapToLong(Epoch::number).max().orElse(Epoch.NONE.number());
-  }
-
   private int purgeAsHolder(int limit) {
-    long mine = latestAcquired();
+    long mine = exclusive.latestAcquired();
     if (mine == Epoch.NONE.number() && !group.hasMembers()) {
       return 0;
     }
@@ -557,9 +521,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
       if (lost == 0) {
         group.leaveAll();
       }
-      for (Epoch epoch : acquired) {
-        giveUp(epoch);
-      }
+      exclusive.releaseAll();
     } finally {
       database.close();
     }

@@ -106,7 +106,8 @@ final class JoinedBegin {
         Long.toString(timeouts.idleMillis()),
         shard,
         member.groupName(),
-        member.number());
+        member.number(),
+        member.identity());
   }
 
   /**

@@ -20,7 +20,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The log's time. It starts from the database's clock and runs by the ticker, so that a jump of a
  * wall clock does not move it. Whenever the database's time is read, it is slewed towards that by
- * at most a tenth of the time since the last reading.
+ * at most a tenth of the time since the last reading. An equal replica that is more than {@link
+ * #SLACK} behind steps forward instead, because the other replicas would end the waits that it
+ * creates early.
  *
  * <p>To keep it from going back over a restart, the holder of the epoch makes a ceiling durable
  * before it returns a time beyond the old ceiling. The next holder's time stands at that ceiling
@@ -70,6 +72,7 @@ final class LogClock {
   private Instant given = Instant.MIN;
   private boolean holds;
   private boolean isAhead;
+  private boolean isReplica;
   private long observedNanos;
   private long failedNanos;
   private boolean failing;
@@ -179,6 +182,17 @@ final class LogClock {
     }
   }
 
+  /** Makes this the clock of an equal replica, and reads the database's time. */
+  Instant followDatabase(Connection connection) throws SQLException {
+    lock.lock();
+    try {
+      isReplica = true;
+    } finally {
+      lock.unlock();
+    }
+    return databaseTime(connection);
+  }
+
   void slewTowards(Instant database) {
     lock.lock();
     try {
@@ -190,6 +204,14 @@ final class LogClock {
       long most = Math.min(SLEW_NANOS_MAX, (startNanos - observedNanos) / SLEW_DIVISOR);
       observedNanos = startNanos;
       start = later(running.minusNanos(most), earlier(database, running.plusNanos(most)));
+      // A reading is always in the past, so a step cannot overtake the database.
+      if (isReplica && database.isAfter(start.plus(SLACK))) {
+        LOG.warn(
+            "log time stepped forward: shard={} behind={}",
+            shard,
+            Duration.between(start, database));
+        start = database;
+      }
       isAhead = start.isAfter(database.plus(SLACK));
     } finally {
       lock.unlock();

@@ -34,15 +34,32 @@ final class MemberTable {
   }
 
   /**
-   * Returns a query with the parameters shard, group name and member number. It has a row only for
-   * a current member, who then cannot be removed or replaced until the database transaction ends.
+   * Returns a query with the parameters shard, group name, member number and identity. It has a row
+   * only for a current member, who then cannot be removed or replaced until the database
+   * transaction ends.
    */
   static String fence(TableNames names) {
     return """
     select 1 from %s e, %s m
-    where e.shard = ? and e.owner = ? and m.shard = e.shard and m.number = ? for key share
+    where e.shard = ? and e.owner = ? and m.shard = e.shard and m.number = ? and m.owner = ?
+    for key share
     """
         .formatted(names.epoch(), names.member());
+  }
+
+  /**
+   * Returns a condition with the parameters shard, member number and identity. It takes no lock.
+   */
+  static String isMember(TableNames names) {
+    return "exists (select from %s where shard = ? and number = ? and owner = ?)"
+        .formatted(names.member());
+  }
+
+  /** Returns whether another member has this one's number. */
+  boolean isReissued(Connection connection, Member member) throws SQLException {
+    String sql =
+        "select 1 from %s where shard = ? and number = ? and owner <> ?".formatted(names.member());
+    return Statements.exists(connection, sql, shard, member.number(), member.identity());
   }
 
   boolean areTablesPresent(Connection connection) throws SQLException {
@@ -68,12 +85,13 @@ final class MemberTable {
         """
             .formatted(names.epoch(), NOW, names.member(), Member.GROUP_PREFIX.length() + 1);
     String seconds = Columns.seconds(lease).toPlainString();
+    String identity = Member.newIdentity(owner);
     List<Member> added = new ArrayList<>();
     new PipelinedTransaction(SETTINGS, sql)
         .run(
             connection,
-            List.of(seconds, seconds, shard, Member.GROUP_PREFIX, owner, seconds),
-            row -> added.add(new Member(row.getLong(1), row.getLong(2))));
+            List.of(seconds, seconds, shard, Member.GROUP_PREFIX, identity, seconds),
+            row -> added.add(new Member(row.getLong(1), row.getLong(2), identity)));
     return added.stream().findAny();
   }
 
@@ -112,6 +130,7 @@ final class MemberTable {
         shard,
         member.groupName(),
         member.number(),
+        member.identity(),
         Columns.seconds(logTime).toPlainString());
   }
 
@@ -135,8 +154,9 @@ final class MemberTable {
 
   /** Removes a member, and releases the log if it was the last; returns whether it was. */
   boolean leave(Connection connection, Member member) throws SQLException {
-    String delete = "delete from %s where shard = ? and number = ?".formatted(names.member());
-    commit(connection, delete, shard, member.number());
+    String delete =
+        "delete from %s where shard = ? and number = ? and owner = ?".formatted(names.member());
+    commit(connection, delete, shard, member.number(), member.identity());
     // A member that joins concurrently is not in the snapshot, but it has changed the number.
     String release =
         """

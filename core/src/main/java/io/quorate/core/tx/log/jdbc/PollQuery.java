@@ -1,5 +1,8 @@
 package io.quorate.core.tx.log.jdbc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.core.internal.tx.CurrentVersion;
 import io.quorate.core.internal.tx.Membership;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.machine.ProtocolId;
@@ -12,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,24 +31,22 @@ final class PollQuery {
   private static final int PROTOCOL_BYTES_MAX = 2 * ProtocolId.NAME_BYTES_MAX + 6;
 
   /**
-   * The definition of a transaction is read from the start of its first record, so that heads need
-   * no new column and the starts of earlier releases are filtered too. With {@code is null} in
-   * place of {@code coalesce}, the planner expects so few matches that it JIT-compiles every poll.
+   * The definition of a transaction is read from the start of its first record, and its {@link
+   * CurrentVersion} from that of its latest migration, so that heads need no new column and the
+   * starts of earlier releases are filtered too. With {@code is null} in place of {@code coalesce},
+   * the planner expects so few matches that it JIT-compiles every poll.
    */
   private static String sql(TableNames names) {
     return """
     with members as (select number, owner, lease, renewals from %2$s where shard = ?),
     runnable as not materialized (
-      select * from (
-        select h.*, (
-          select substring(body for %6$s) from %4$s where shard = h.shard and tx = h.tx and seq = 0
-        ) as protocol from %3$s h) h
+      select * from (select h.*, (%4$s) as protocol from %3$s h) h
       where shard = ? and tx not in (select unnest(?)) and not coalesce((
         select true from unnest(?) as other where substring(protocol for length(other)) = other
         limit 1), false))
-    select 'group' as kind, owner::text collate "C" as name, number, 0::int8 as counter,
+    select 'group' as kind, owner::text collate "C" as name, number, renewals as counter,
       extract(epoch from clock_timestamp())::numeric as seconds, null::bytea as protocol,
-      false as ended, 0::int8 as sender, 0::int8 as id, null::bytea as body
+      false as ended, 0::int8 as sender, 0::int8 as id, convert_to(%7$s, 'UTF8') as body
     from %1$s
     where shard = ? and not pg_is_in_recovery() and not current_setting('transaction_read_only')::bool
     union all
@@ -58,7 +60,7 @@ final class PollQuery {
       from %5$s i, lateral (select * from runnable where tx = i.tx limit 1) h
       where i.shard = ? and response is null
         and held not in (select number from members where number <> ?)
-      order by id limit %7$s)
+      order by id limit %6$s)
     union all
     select 'response', tx, 0, 0, null, null, false, sender, id, response from %5$s
     where shard = ? and sender = ? and response is not null
@@ -67,10 +69,33 @@ final class PollQuery {
             names.epoch(),
             names.member(),
             names.head(),
-            names.log(),
+            protocolSql(names),
             names.inbox(),
+            REQUESTS_MAX,
+            RewindGuard.SERVER);
+  }
+
+  /**
+   * Returns a subquery for the encoded definition of the head {@code h}, in its current version.
+   */
+  private static String protocolSql(TableNames names) {
+    String family = (char) CurrentVersion.FAMILY.length() + CurrentVersion.FAMILY;
+    return """
+    select coalesce(case when substring(id for %3$s) = decode('%4$s', 'hex') and length(id) > %3$s then (
+      select overlay(id placing substring(body from %7$s for 4) from %3$s + 2 + get_byte(id, %3$s))
+      from %1$s where shard = h.shard and tx = h.tx and seq > 0
+        and substring(body from %5$s for 1) = decode('%6$02x', 'hex')
+      order by seq desc limit 1) end, id)
+    from (select substring(body for %2$s) as id from %1$s where shard = h.shard and tx = h.tx and seq = 0) begun
+    """
+        .formatted(
+            names.log(),
             PROTOCOL_BYTES_MAX,
-            REQUESTS_MAX);
+            family.length(),
+            HexFormat.of().formatHex(family.getBytes(UTF_8)),
+            CurrentVersion.TAG_OFFSET + 1,
+            CurrentVersion.TAG,
+            CurrentVersion.VERSION_OFFSET + 1);
   }
 
   /**
@@ -93,7 +118,8 @@ final class PollQuery {
     sql = sql(names);
   }
 
-  Result run(Connection connection, Membership.Filter filter, Instant now) throws SQLException {
+  RewindGuard.Observed<Result> run(Connection connection, Membership.Filter filter, Instant now)
+      throws SQLException {
     String[] skipped =
         Stream.concat(filter.skipped().stream().map(TxId::value), invalidIds.stream())
             .toArray(String[]::new);
@@ -115,31 +141,42 @@ final class PollQuery {
         member.number(),
         shard,
         member.number());
-    if (rows.holder == null) {
+    RewindGuard.Row group = rows.group;
+    if (group == null) {
       throw new SQLException(
           "the server is read-only or lacks the shard (expected: the primary)",
           SqlFailures.READ_ONLY);
     }
-    boolean isMember = rows.poll.peers().removeIf(peer -> peer.number() == member.number());
-    return new Result(rows.poll, rows.newest, !isMember || !rows.holder.equals(member.groupName()));
+    boolean isFenced = !rows.isMember || !group.holder().equals(member.groupName());
+    return new RewindGuard.Observed<>(group, new Result(rows.poll, group.number(), isFenced));
   }
 
   private final class Rows implements Statements.RowHandler {
     final Membership.Poll poll =
         new Membership.Poll(
             new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new HashMap<>());
-    @Nullable String holder;
-    long newest;
+    RewindGuard.@Nullable Row group;
+    boolean isMember;
 
     @Override
     public void accept(ResultSet row) throws SQLException {
       switch (row.getString("kind")) {
         case "group" -> {
-          holder = row.getString("name");
-          newest = row.getLong("number");
+          group =
+              new RewindGuard.Row(
+                  new String(row.getBytes("body"), UTF_8),
+                  row.getLong("number"),
+                  row.getLong("counter"),
+                  row.getString("name"));
           clock.slewTowards(Columns.instant(row.getBigDecimal("seconds")));
         }
-        case "member" -> poll.peers().add(peer(row));
+        case "member" -> {
+          if (row.getString("name").equals(member.identity())) {
+            isMember = true;
+          } else {
+            poll.peers().add(peer(row));
+          }
+        }
         case "due" -> candidate(row).ifPresent(poll.due()::add);
         case "request" -> {
           var id = new Membership.MessageId(row.getLong("sender"), row.getLong("id"));
@@ -154,7 +191,10 @@ final class PollQuery {
   private static Membership.Peer peer(ResultSet row) throws SQLException {
     Duration lease = Columns.duration(row.getBigDecimal("seconds"));
     return new Membership.Peer(
-        row.getLong("number"), row.getString("name"), lease, row.getLong("counter"));
+        row.getLong("number"),
+        Member.ownerOf(row.getString("name")),
+        lease,
+        row.getLong("counter"));
   }
 
   private Optional<Membership.Candidate> candidate(ResultSet row) throws SQLException {

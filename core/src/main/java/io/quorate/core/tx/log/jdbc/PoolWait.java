@@ -21,7 +21,7 @@ final class PoolWait implements AutoCloseable {
 
     Exhausted(Duration limit, Exception cause) {
       super(
-          "its pool had no free connection for %s (expected: a pool of its own, or callers that hold no connection while they wait for the coordinator)"
+          "its pool had no free connection for %s, because the database is unreachable or all connections are in use (expected: a running database, and a pool of its own, or callers that hold no connection while they wait for the coordinator)"
               .formatted(limit),
           cause);
     }

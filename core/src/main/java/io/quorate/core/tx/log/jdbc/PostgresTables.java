@@ -16,10 +16,13 @@ import java.util.Set;
 /** Commits a batch with one {@link AppendStatement}, and reads only to explain a rejection. */
 final class PostgresTables implements LogTables {
 
-  /** A role or database with asynchronous commit must not weaken what the log calls durable. */
+  /**
+   * A role or database with asynchronous or only local commit must not weaken what the log calls
+   * durable.
+   */
   static final String SYNCHRONOUS =
       """
-      case when current_setting('synchronous_commit') = 'off'
+      case when current_setting('synchronous_commit') in ('off', 'local')
         then set_config('synchronous_commit', 'on', true) else '' end\
       """;
 
@@ -73,7 +76,7 @@ final class PostgresTables implements LogTables {
     String members =
         """
         union all
-        select 'member', e.owner, m.number, 0, null, m.renewals, 0
+        select 'member', e.owner, m.number, 0, m.owner::text collate "C", m.renewals, 0
         from %s e join %s m using (shard) where shard = ?
         """
             .formatted(names.epoch(), names.member());
@@ -108,7 +111,9 @@ final class PostgresTables implements LogTables {
   /**
    * The idle timeout misses a session that has received half a statement or cannot send its result,
    * and one of an older release. A role may terminate its own sessions. The last condition spares a
-   * session that has locked the row of another shard, whose lease may be longer.
+   * session that has locked the row of another shard, whose lease may be longer. If several
+   * sessions have locked that row, its {@code xmax} is a multixact ID, and looking up a value
+   * outside the range of those is an error.
    */
   @Override
   public int terminateSilentSessions(Connection connection) throws SQLException {
@@ -121,7 +126,10 @@ final class PostgresTables implements LogTables {
             select pid from pg_locks
             where relation = ?::regclass and mode in ('RowShareLock', 'RowExclusiveLock')
               or locktype = 'advisory' and mode = 'ShareLock' and classid::int8 = ?)
-          and not exists (select from %s where shard <> ? and xmax = backend_xid)
+          and not exists (
+            select from %s e where shard <> ? and (e.xmax = backend_xid or case
+              when mxid_age(e.xmax) between 1 and (select mxid_age(relminmxid) from pg_class where oid = e.tableoid)
+              then exists (select from pg_get_multixact_members(e.xmax) where xid = backend_xid) end))
         """
             .formatted(names.epoch());
     try (PreparedStatement terminate = connection.prepareStatement(sql)) {
@@ -171,7 +179,9 @@ final class PostgresTables implements LogTables {
             }
             case "member" -> {
               for (Member member : asking) {
-                if (member.number() == row.getLong(3) && member.groupName().equals(name)) {
+                if (member.number() == row.getLong(3)
+                    && member.groupName().equals(name)
+                    && member.identity().equals(row.getString(5))) {
                   members.add(member);
                   generation.observe(row.getLong(6));
                 }

@@ -28,6 +28,7 @@ final class ReplicaGroup {
   private final LogClock clock;
   private final AppendQueue queue;
   private final MemberTable table;
+  private final RewindGuard guard;
 
   /** Includes former members, whose late appends must not pass as a single coordinator's. */
   private final Map<String, Member> byOwner = new ConcurrentHashMap<>();
@@ -40,7 +41,9 @@ final class ReplicaGroup {
       Database database,
       Leases leases,
       LogClock clock,
-      AppendQueue queue) {
+      AppendQueue queue,
+      RewindGuard guard) {
+    this.guard = guard;
     this.shard = shard;
     this.names = names;
     this.database = database;
@@ -61,12 +64,15 @@ final class ReplicaGroup {
 
   Membership join(String owner, Duration lease) throws EpochHeldException {
     requireTables();
+    guard.check("join");
+    database.autocommit("join", clock::followDatabase);
     Optional<Member> added = database.autocommit("join", on -> table.add(on, owner, lease));
     while (added.isEmpty()) {
       found(lease);
       added = database.autocommit("join", on -> table.add(on, owner, lease));
     }
     Member member = added.get();
+    guard.detector().onIssued(member.number(), member.groupName());
     String name = owner + "~" + member.number();
     Epoch epoch =
         new Epoch(
@@ -74,7 +80,7 @@ final class ReplicaGroup {
     byOwner.put(epoch.owner(), member);
     current.add(member);
     LOG.info("replica joined: shard={} member={} lease={}", shard, epoch, lease);
-    return new JdbcMembership(shard, names, database, clock, queue, member, epoch);
+    return new JdbcMembership(shard, names, database, clock, queue, guard, member, epoch);
   }
 
   private void requireTables() {
@@ -124,6 +130,9 @@ final class ReplicaGroup {
     try {
       if (current.remove(member)) {
         queue.flush();
+        if (database.autocommit("leave", on -> table.isReissued(on, member))) {
+          guard.detector().onEvidence("member number " + member.number() + " was issued twice");
+        }
         database.autocommit("leave", on -> table.leave(on, member));
       }
     } catch (LogUnavailableException unavailable) {

@@ -58,6 +58,7 @@ final class Schema {
     try {
       if (dialect == JdbcDialect.POSTGRESQL) {
         runIfPossible(connection, dialect, "replicas", tablePrefix);
+        runIfPossible(connection, dialect, "identity", tablePrefix);
       }
       runIfPossible(connection, dialect, "signals", tablePrefix);
       runIfPossible(connection, dialect, "search", tablePrefix);

@@ -67,6 +67,10 @@ record TableNames(String prefix) {
     return prefix + "lock";
   }
 
+  String identity() {
+    return prefix + "identity";
+  }
+
   String member() {
     return prefix + "member";
   }

@@ -1,0 +1,112 @@
+package io.quorate.core.tx.log.jdbc;
+
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.log.EpochHeldException;
+import io.quorate.core.tx.log.LogUnavailableException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The epochs that single coordinators have acquired through one log object. Thread-safe. */
+final class ExclusiveEpochs {
+  private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
+
+  /** Ten years: longer leases are cut to it, so that their end can be written as a time. */
+  private static final Duration LEASE_MAX = Duration.ofDays(3650);
+
+  private final String shard;
+  private final TableNames names;
+  private final Database database;
+  private final SessionTimeouts timeouts;
+  private final Leases leases;
+  private final LogClock clock;
+  private final AppendQueue queue;
+  private final RewindGuard guard;
+  private final Set<Epoch> acquired = ConcurrentHashMap.newKeySet();
+
+  ExclusiveEpochs(
+      String shard,
+      TableNames names,
+      Database database,
+      SessionTimeouts timeouts,
+      Leases leases,
+      LogClock clock,
+      AppendQueue queue,
+      RewindGuard guard) {
+    this.shard = shard;
+    this.names = names;
+    this.database = database;
+    this.timeouts = timeouts;
+    this.leases = leases;
+    this.clock = clock;
+    this.queue = queue;
+    this.guard = guard;
+  }
+
+  Epoch acquire(String owner, Duration lease) throws EpochHeldException {
+    Epoch asking = new Epoch(owner, 0); // checks the name
+    if (lease.isNegative() || lease.isZero()) {
+      throw new IllegalArgumentException("lease: " + lease + " (expected: > 0)");
+    }
+    Duration length = lease.compareTo(LEASE_MAX) < 0 ? lease : LEASE_MAX;
+    timeouts.follow(length);
+    guard.check("acquire");
+    Leases.Status status =
+        database.transact(
+            "acquire", versioned(connection -> leases.inspect(connection, asking.owner())));
+    if (status instanceof Leases.Free free) {
+      Database.Work<Leases.Status> take =
+          versioned(connection -> leases.acquire(connection, asking.owner(), length));
+      status =
+          free.wasReleased()
+              ? database.transact("acquire", take)
+              : database.takeOver("acquire", take);
+    }
+    if (status instanceof Leases.Held(String holder, Duration remaining)) {
+      throw new EpochHeldException("the log of shard " + shard, holder, remaining);
+    }
+    Leases.Acquired taken = (Leases.Acquired) status;
+    guard.detector().onIssued(taken.epoch().number(), owner);
+    clock.hold(taken.time());
+    queue.forgetHeads();
+    acquired.add(taken.epoch());
+    Instant unused = clock.now(database::update); // Raises the ceiling before any caller needs it.
+    LOG.info("epoch acquired: shard={} epoch={} lease={}", shard, taken.epoch(), length);
+    return taken.epoch();
+  }
+
+  private <T> Database.Work<T> versioned(Database.Work<T> work) {
+    return connection -> {
+      TableVersion.require(connection, names);
+      return work.on(connection);
+    };
+  }
+
+  void release(Epoch epoch) {
+    boolean isLatest = epoch.number() == latestAcquired();
+    acquired.remove(epoch);
+    Instant lastTime = isLatest ? clock.release() : Instant.MAX;
+    try {
+      guard.check("release"); // The last chance to report why this epoch was fenced.
+      database.transact(
+          "release",
+          connection -> {
+            leases.release(connection, epoch, lastTime);
+            return true;
+          });
+    } catch (LogUnavailableException away) {
+      LOG.warn("epoch not released: shard={} epoch={} cause={}", shard, epoch, away.getMessage());
+    }
+  }
+
+  void releaseAll() {
+    acquired.forEach(this::release);
+  }
+
+  long latestAcquired() {
+    return acquired.stream().mapToLong(Epoch::number).max().orElse(Epoch.NONE.number());
+  }
+}

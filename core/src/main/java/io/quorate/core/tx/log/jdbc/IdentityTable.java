@@ -1,0 +1,40 @@
+package io.quorate.core.tx.log.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.UUID;
+
+/** Stores the random identity of a shard on PostgreSQL, if the table exists and is accessible. */
+record IdentityTable(String shard, TableNames names) {
+  /** Returns the identity, which it draws for a shard that has none; empty if it cannot. */
+  String readOrCreate(Connection connection) throws SQLException {
+    if (!isAllowed(connection, "select")) {
+      return "";
+    }
+    String stored = read(connection);
+    if (!stored.isEmpty() || !isAllowed(connection, "insert")) {
+      return stored;
+    }
+    String insert =
+        "insert into " + names.identity() + " (shard, id) values (?, ?) on conflict do nothing";
+    new PipelinedTransaction(MemberTable.SETTINGS, insert)
+        .run(connection, List.of(shard, UUID.randomUUID().toString()));
+    return read(connection);
+  }
+
+  private String read(Connection connection) throws SQLException {
+    String sql = "select id from " + names.identity() + " where shard = ?";
+    return Statements.query(connection, sql, row -> row.getString(1), shard).stream()
+        .findAny()
+        .orElse("");
+  }
+
+  private boolean isAllowed(Connection connection, String privilege) throws SQLException {
+    return Statements.exists(
+        connection,
+        "select 1 where has_table_privilege(to_regclass(?), ?::text)",
+        names.identity(),
+        privilege);
+  }
+}

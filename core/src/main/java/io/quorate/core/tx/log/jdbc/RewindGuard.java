@@ -1,0 +1,134 @@
+package io.quorate.core.tx.log.jdbc;
+
+import io.quorate.core.internal.tx.RewindDetector;
+import io.quorate.core.internal.tx.RewindDetector.Reading;
+import io.quorate.core.tx.TxId;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** Shows the shard's epoch row to a {@link RewindDetector}, and repairs the row. Thread-safe. */
+final class RewindGuard implements RewindDetector.Storage {
+  /**
+   * An expression on the epoch table that changes with a failover, a restart or a restored dump.
+   */
+  static final String SERVER = "extract(epoch from pg_postmaster_start_time()) || '/' || tableoid";
+
+  /** The shard's epoch row, and the server that returned it. */
+  record Row(String server, long number, long renewals, String holder) {}
+
+  /** The result of a query that has also read the epoch row, unless that is missing. */
+  record Observed<T>(@Nullable Row row, T result) {}
+
+  private final String shard;
+  private final TableNames names;
+  private final boolean isPostgres;
+  private final Database database;
+  private final RewindDetector detector;
+  private final String select;
+
+  RewindGuard(JdbcLogConfig config, JdbcDialect dialect, TableNames names, Database database) {
+    this.shard = config.shard();
+    this.names = names;
+    this.isPostgres = dialect == JdbcDialect.POSTGRESQL;
+    this.database = database;
+    select =
+        "select %s, number, renewals, owner from %s where shard = ?"
+            .formatted(isPostgres ? SERVER : "''", names.epoch());
+    detector =
+        new RewindDetector(
+            shard,
+            this,
+            config.ticker(),
+            config.retention(),
+            LoggerFactory.getLogger(JdbcTransactionLog.class));
+  }
+
+  RewindDetector detector() {
+    return detector;
+  }
+
+  @Nullable Row read(Connection connection) throws SQLException {
+    return read(connection, select);
+  }
+
+  private @Nullable Row read(Connection connection, String sql) throws SQLException {
+    List<Row> rows =
+        Statements.query(
+            connection,
+            sql,
+            row -> new Row(row.getString(1), row.getLong(2), row.getLong(3), row.getString(4)),
+            shard);
+    return rows.isEmpty() ? null : rows.getFirst();
+  }
+
+  /** Checks the log with a query of its own. */
+  void check(String operation) {
+    checked(() -> database.query(operation, connection -> new Observed<>(read(connection), true)));
+  }
+
+  /** Returns the result of a query, which is repeated if the log had to be repaired. */
+  <T> T checked(Supplier<Observed<T>> query) {
+    while (true) {
+      RewindDetector.Baseline before = detector.baseline();
+      Observed<T> observed = query.get();
+      Row row = observed.row();
+      if (row == null || detector.check(before, reading(row, before.highest()))) {
+        return observed.result();
+      }
+    }
+  }
+
+  private Reading reading(Row row, Reading known) {
+    String identity =
+        !isPostgres || row.server().equals(known.server())
+            ? known.identity()
+            : database.query("identity", new IdentityTable(shard, names)::readOrCreate);
+    return new Reading(identity, row.server(), row.number(), row.renewals(), row.holder());
+  }
+
+  @Override
+  public Map<TxId, Integer> lastSequences(Collection<TxId> transactions) {
+    return database.query(
+        "head", on -> new HeadQueries(shard, names).lastSequences(on, transactions));
+  }
+
+  /** The exclusive lock waits for the appends in flight, like that of a takeover. */
+  @Override
+  public void repair(Reading highest) {
+    database.transact(
+        "repair",
+        connection -> {
+          Row row = read(connection, select + " for update");
+          if (row != null && !RewindDetector.isRepaired(row.number(), highest)) {
+            repair(connection, row, highest);
+          }
+          return true;
+        });
+  }
+
+  private void repair(Connection connection, Row row, Reading highest) throws SQLException {
+    long raised = Math.max(row.number(), highest.counter()) + RewindDetector.TOKEN_GAP;
+    String raise = "update " + names.epoch() + " set number = ?, owner = ? where shard = ?";
+    if (row.holder().startsWith(Member.GROUP_PREFIX)) {
+      // Any member may hold a token that was issued twice, or a state whose records are gone.
+      Statements.update(connection, "delete from " + names.member() + " where shard = ?", shard);
+      Statements.update(connection, raise, raised, row.holder(), shard);
+    } else if (row.number() > highest.counter()
+        || (row.number() == highest.counter() && row.holder().equals(highest.holder()))) {
+      // The log would otherwise assume that the holder is still working on what it has finished.
+      Statements.update(
+          connection,
+          "update " + names.head() + " set held = 0 where shard = ? and status = 0 and held = ?",
+          shard,
+          row.number());
+    } else {
+      Statements.update(connection, raise, raised, "", shard);
+    }
+  }
+}
