@@ -147,7 +147,8 @@ public final class Bench {
               boolean quick,
               Duration budget,
               List<Path> jars) ->
-          against(TwoVersions.of(benchmark, jars), quick, budget);
+          against(
+              TwoVersions.of(SagaReplicas.addTo(benchmark, jars, progress), jars), quick, budget);
       case CommandLine.CountForces(Benchmark benchmark) ->
           withForks(
               benchmark,

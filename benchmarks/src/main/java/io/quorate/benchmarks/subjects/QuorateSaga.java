@@ -4,6 +4,7 @@ import io.quorate.benchmarks.kit.ConnectionPool;
 import io.quorate.benchmarks.kit.Subject;
 import io.quorate.benchmarks.kit.SubjectContext;
 import io.quorate.core.tx.log.EpochHeldException;
+import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileTransactionLog;
@@ -21,6 +22,9 @@ public final class QuorateSaga implements Subject {
   /** The option that names a {@link Durability}. */
   public static final String DURABILITY = "durability";
 
+  /** The option that, if {@code true}, runs a replica. Requires a database. */
+  public static final String SHARE = "share";
+
   private final @Nullable ConnectionPool connections;
   private final TransactionLog log;
   private final ThreeSteps sagas;
@@ -37,7 +41,10 @@ public final class QuorateSaga implements Subject {
       connections = pool;
       log = JdbcTransactionLog.open(config);
     }
-    sagas = ThreeSteps.open(log, durability);
+    sagas =
+        Boolean.parseBoolean(context.options().get(SHARE))
+            ? ThreeSteps.share((JoinableLog) log, durability)
+            : ThreeSteps.open(log, durability);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.quorate.benchmarks.subjects;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.EpochHeldException;
+import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.saga.Durability;
@@ -27,15 +28,24 @@ public final class ThreeSteps implements AutoCloseable {
   /** Opens a coordinator with its defaults. The log stays the caller's. */
   public static ThreeSteps open(TransactionLog log, Durability durability)
       throws EpochHeldException {
-    Steps<String> steps = Step.on(String.class);
-    SagaDefinition<String> order =
-        SagaDefinition.named("order", 1, String.class)
-            .then(steps.compensatable("reserve", (c, o) -> {}, (c, o) -> {}))
-            .then(steps.compensatable("charge", (c, o) -> {}, (c, o) -> {}))
-            .then(steps.compensatable("ship", (c, o) -> {}, (c, o) -> {}))
-            .durability(durability)
-            .build();
+    SagaDefinition<String> order = definition(durability);
     return new ThreeSteps(order, SagaCoordinator.open(log, order));
+  }
+
+  /** Opens a single replica with its defaults. The caller closes the log. */
+  static ThreeSteps share(JoinableLog log, Durability durability) {
+    SagaDefinition<String> order = definition(durability);
+    return new ThreeSteps(order, SagaCoordinator.share(log, order));
+  }
+
+  private static SagaDefinition<String> definition(Durability durability) {
+    Steps<String> steps = Step.on(String.class);
+    return SagaDefinition.named("order", 1, String.class)
+        .then(steps.compensatable("reserve", (c, o) -> {}, (c, o) -> {}))
+        .then(steps.compensatable("charge", (c, o) -> {}, (c, o) -> {}))
+        .then(steps.compensatable("ship", (c, o) -> {}, (c, o) -> {}))
+        .durability(durability)
+        .build();
   }
 
   /** Runs saga number {@code n} to its end. */
