@@ -6,6 +6,7 @@ import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
 import io.quorate.core.tx.runtime.TransactionReader;
 import io.quorate.harness.Postgres;
+import io.quorate.harness.Release;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,12 +19,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Starts and cancels orders, and records every response for the {@link Audit}. Thread-safe. */
+/**
+ * Starts, signals and cancels orders, and records every response for the {@link Audit}.
+ * Thread-safe.
+ */
 final class Client {
   private final Cluster cluster;
   private final AtomicLong numbers = new AtomicLong();
   private final Queue<Audit.Report> reports = new ConcurrentLinkedQueue<>();
   private final Map<String, Integer> responses = new ConcurrentHashMap<>();
+  private final Map<Order, Release> startedThrough = new ConcurrentHashMap<>();
+  private final Map<String, Integer> crossings = new ConcurrentHashMap<>();
 
   Client(Cluster cluster) {
     this.cluster = cluster;
@@ -35,12 +41,35 @@ final class Client {
 
   /** Starts an order, or repeats its start. Returns empty if the start was not acknowledged. */
   Optional<Status> run(String instance, Order order, Duration wait) {
+    startedThrough.putIfAbsent(order, cluster.release(instance));
     return record(
         "run", order, cluster.instance(instance).send("run " + order + " " + wait).join());
   }
 
   void cancel(String instance, Order order) {
-    record("cancel", order, cluster.instance(instance).send("cancel " + order).join());
+    request("cancel", instance, order);
+  }
+
+  /** Approves a signalled order, and returns whether the signal was accepted. */
+  boolean signal(String instance, Order order) {
+    return request("signal", instance, order);
+  }
+
+  private boolean request(String verb, String instance, Order order) {
+    Release sender = cluster.release(instance);
+    String result = cluster.instance(instance).send(verb + " " + order).join();
+    boolean isAccepted = record(verb, order, result).isPresent();
+    Release starter = startedThrough.getOrDefault(order, sender);
+    if (isAccepted && !starter.equals(sender)) {
+      crossings.merge(
+          "run through %s, %s through %s".formatted(starter, verb, sender), 1, Integer::sum);
+    }
+    return isAccepted;
+  }
+
+  /** Counts the accepted requests whose order was first sent to a different release. */
+  Map<String, Integer> crossings() {
+    return new TreeMap<>(crossings);
   }
 
   private Optional<Status> record(String verb, Order order, String result) {
@@ -62,10 +91,14 @@ final class Client {
   Audit audit() throws SQLException {
     try (HikariDataSource pool = Sql.pool(cluster.postgres().url(Postgres.USER), 2);
         JdbcTransactionLog log = JdbcTransactionLog.open(JdbcLogConfig.builder(pool).build())) {
-      OrderSaga orders = new OrderSaga(pool, "audit");
+      OrderSaga orders = new OrderSaga(pool, "audit", Release.current().name());
       TransactionReader reader =
           new TransactionReader(
-              log, List.of(orders.definition(1).protocol(), orders.definition(2).protocol()));
+              log,
+              List.of(
+                  orders.definition(1).protocol(),
+                  orders.definition(2).protocol(),
+                  orders.signalled().protocol()));
       Sql sql = new Sql(pool);
       Map<Order, Status> logged = new HashMap<>();
       // The pattern leaves out two-phase transactions.

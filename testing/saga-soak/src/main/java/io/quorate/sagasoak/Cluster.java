@@ -43,15 +43,27 @@ final class Cluster implements AutoCloseable {
 
   private final Path directory;
   private final Duration lease;
+  private final boolean allShare;
   private final Postgres postgres;
   private final @Nullable PgBouncer pooler;
   private final ProcessGroup processes = ProcessGroup.guarded();
   private final Map<String, LinkProxy> links = new HashMap<>();
-  private final Map<String, Release> releases = new HashMap<>();
+  private final Map<String, Release> releases = new ConcurrentHashMap<>();
   private final Map<String, Instance> instances = new ConcurrentHashMap<>();
 
-  /** Starts the servers but no instance. All data and logs go into {@code directory}. */
+  /** Creates a cluster in which earlier releases use {@code join}. */
   Cluster(Path directory, Duration lease) throws IOException, InterruptedException, SQLException {
+    this(directory, lease, false);
+  }
+
+  /**
+   * Starts the servers but no instance. All data and logs go into {@code directory}.
+   *
+   * @param allShare whether earlier releases use {@code share}, as the current one always does
+   */
+  Cluster(Path directory, Duration lease, boolean allShare)
+      throws IOException, InterruptedException, SQLException {
+    this.allShare = allShare;
     this.directory = directory;
     this.lease = lease;
     postgres = Postgres.start(directory.resolve("postgres"));
@@ -69,6 +81,15 @@ final class Cluster implements AutoCloseable {
 
   /** Returns those of the releases that have {@code SagaCoordinator.join}. */
   static List<Release> joinable(List<Release> releases) throws IOException {
+    return withMethod("join", releases);
+  }
+
+  /** Returns those of the releases that have {@code SagaCoordinator.share}. */
+  static List<Release> shareable(List<Release> releases) throws IOException {
+    return withMethod("share", releases);
+  }
+
+  private static List<Release> withMethod(String name, List<Release> releases) throws IOException {
     List<Release> found = new ArrayList<>();
     for (Release release : releases) {
       List<URL> path = new ArrayList<>();
@@ -78,7 +99,7 @@ final class Cluster implements AutoCloseable {
       try (URLClassLoader loader =
           new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
         if (Stream.of(loader.loadClass(SagaCoordinator.class.getName()).getMethods())
-            .anyMatch(method -> method.getName().equals("join"))) {
+            .anyMatch(method -> method.getName().equals(name))) {
           found.add(release);
         }
       } catch (ClassNotFoundException absent) {
@@ -88,17 +109,19 @@ final class Cluster implements AutoCloseable {
     return found;
   }
 
-  /**
-   * Starts an instance, and waits until it responds or has exited. The current release uses {@code
-   * share}, and an earlier one {@code join}.
-   */
+  /** Starts an instance, and waits until it responds or has exited. */
   Instance start(String name, Release release) throws IOException {
     String url =
         "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres%s"
             .formatted(link(name).port(), name.equals(POOLED) ? "&prepareThreshold=0" : "");
     Command command =
         Command.java(release.classPath(), Service.class.getName(), Command.SHORT_LIVED, LOGGING)
-            .with(name, url, lease, release.equals(Release.current()) ? "share" : "join")
+            .with(
+                name,
+                url,
+                lease,
+                allShare || release.equals(Release.current()) ? "share" : "join",
+                release.name())
             .named(name)
             .logTo(directory.resolve(name + ".log"));
     Instance instance = new Instance(processes, command);
@@ -134,11 +157,16 @@ final class Cluster implements AutoCloseable {
     return sql().count("tx_head where status <> 2");
   }
 
-  /** Returns the latest process of that name. Unlike the other methods, this one is thread-safe. */
+  /** Returns the latest process of that name. Thread-safe, unlike most other methods. */
   Instance instance(String name) {
     return requireNonNull(instances.get(name), name);
   }
 
+  boolean allShare() {
+    return allShare;
+  }
+
+  /** Returns the release of the latest process of that name. Thread-safe. */
   Release release(String name) {
     return requireNonNull(releases.get(name), name);
   }

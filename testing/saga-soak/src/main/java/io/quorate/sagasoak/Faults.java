@@ -57,11 +57,16 @@ final class Faults {
     return deployments.size();
   }
 
-  /** Runs for {@code length}. A fault follows each replacement, so that it hits mixed releases. */
-  void run(Duration length) throws IOException, InterruptedException {
+  /**
+   * Runs for {@code length}. A fault follows each replacement, so that it hits mixed releases. A
+   * run of at least {@link Round#FULL} continues until all deployments are complete, even on a slow
+   * machine.
+   */
+  void run(Duration length) throws Exception {
     Queue<Fault> next = new ArrayDeque<>();
     boolean hasJustDeployed = false;
-    while (elapsedMillis() < length.toMillis()) {
+    boolean isFull = length.compareTo(Round.FULL) >= 0;
+    while (elapsedMillis() < length.toMillis() || (isFull && !deployments.isEmpty())) {
       Thread.sleep(lease.dividedBy(2));
       for (String name : Cluster.NAMES) {
         if (!cluster.instance(name).process().isAlive()) {
@@ -74,6 +79,10 @@ final class Faults {
           && elapsedMillis() >= length.toMillis() * due.percent() / 100) {
         print("deploy " + due.release() + " on " + due.name());
         cluster.replace(due.name(), deployments.remove().release());
+        if (cluster.allShare()) {
+          cluster.awaitAllActive();
+          print("active replicas: " + Cluster.NAMES.stream().map(cluster::release).toList());
+        }
         hasJustDeployed = true;
       } else {
         if (next.isEmpty()) {

@@ -14,6 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /**
  * Starts orders at a fixed rate on random instances, whether or not those are healthy. Only some
@@ -37,12 +38,17 @@ final class Load implements AutoCloseable {
 
   private final AtomicInteger inFlight = new AtomicInteger();
   private final Client client;
+  private final List<Order.Kind> kinds = new ArrayList<>(KINDS);
   private final Random random;
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private final ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
-  Load(Client client, long seed) {
+  /** Starts the load. With {@code signals}, every instance must be a replica. */
+  Load(Client client, long seed, boolean signals) {
+    if (signals) {
+      kinds.add(Order.Kind.SIGNALLED);
+    }
     this.client = client;
     random = new Random(seed);
     Future<?> unused =
@@ -53,9 +59,21 @@ final class Load implements AutoCloseable {
     if (inFlight.get() >= IN_FLIGHT_MAX) {
       return;
     }
-    Order order = client.next(KINDS.get(random.nextInt(KINDS.size())));
+    Order order = client.next(kinds.get(random.nextInt(kinds.size())));
     List<String> names = new ArrayList<>(Cluster.NAMES);
     Collections.shuffle(names, random);
+    if (order.kind() == Order.Kind.SIGNALLED) {
+      // The signal arrives before the saga waits for it, or afterwards.
+      Duration headStart = random.nextBoolean() ? SHORT_WAIT : OrderSaga.SLOW_STEP;
+      call(
+          order,
+          0,
+          () -> {
+            untilAccepted(names, name -> client.run(name, order, headStart).isPresent());
+            untilAccepted(names.reversed(), name -> client.signal(name, order));
+          });
+      return;
+    }
     Duration wait = random.nextBoolean() ? SHORT_WAIT : LONG_WAIT;
     call(order, 0, () -> client.run(names.get(0), order, wait));
     long delayMillis = random.nextLong(OrderSaga.SLOW_STEP.toMillis());
@@ -70,7 +88,17 @@ final class Load implements AutoCloseable {
     }
   }
 
-  private void call(Order order, long delayMillis, Runnable request) {
+  /** Tries the instances in turn. Stops at the first success, as a repeat could hide a loss. */
+  private static void untilAccepted(List<String> names, Predicate<String> request)
+      throws Exception {
+    Await.until("an instance accepts the request", () -> names.stream().anyMatch(request));
+  }
+
+  private interface Request {
+    void run() throws Exception;
+  }
+
+  private void call(Order order, long delayMillis, Request request) {
     inFlight.incrementAndGet();
     callers.execute(
         () -> {
@@ -79,7 +107,7 @@ final class Load implements AutoCloseable {
             request.run();
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-          } catch (RuntimeException failed) {
+          } catch (Exception failed) {
             failures.add(order + ": " + failed);
           } finally {
             inFlight.decrementAndGet();

@@ -20,6 +20,8 @@ record Order(Kind kind, long number) {
     LOCKED,
     /** Has a slow step, with which a cancellation races. */
     CANCELLED,
+    /** Waits for a signal before the pivot. Only replicas have its definition. */
+    SIGNALLED,
     /** Polls in its second step for as long as the table {@code hold} has a row. */
     HELD,
     /** Like {@link #HELD}, but of a version of the definition that only replicas have. */

@@ -5,6 +5,7 @@ import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.saga.SagaBuilder;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import io.quorate.saga.StepContext;
@@ -32,10 +33,12 @@ final class OrderSaga {
   private final Barrier barrier = Barrier.postgres();
   private final DataSource database;
   private final String instance;
+  private final String release;
 
-  OrderSaga(DataSource database, String instance) {
+  OrderSaga(DataSource database, String instance, String release) {
     this.database = database;
     this.instance = instance;
+    this.release = release;
   }
 
   static void createTables(DataSource database) throws SQLException {
@@ -43,18 +46,37 @@ final class OrderSaga {
       Barrier.postgres().createTable(connection);
       Sql.execute(
           connection,
-          "create table effect (seq bigserial, tx text, step text, undo boolean, instance text)");
+          "create table effect (seq bigserial, tx text, step text, undo boolean, instance text,"
+              + " release text)");
       Sql.execute(connection, "create table hold ()");
     }
   }
 
   SagaDefinition<String> definition(int version) {
-    Steps<String> steps = Step.on(String.class);
-    return SagaDefinition.named("order", version, String.class)
+    return ship(reserveAndCharge("order", version));
+  }
+
+  /** Returns the definition of signalled orders, which needs a release that has signals. */
+  SagaDefinition<String> signalled() {
+    return ship(reserveAndCharge("signalled-order", 1).then(approval()));
+  }
+
+  /** Returns a step that outlasts any run, so that a lost signal leaves its saga unfinished. */
+  static Step<String, String> approval() {
+    return Step.on(String.class).await("approval", String.class, Duration.ofDays(2));
+  }
+
+  private SagaBuilder<String> reserveAndCharge(String name, int version) {
+    return SagaDefinition.named(name, version, String.class)
         .then(
             compensatable("reserve", (context, id) -> apply(context, false))
                 .lock(id -> Order.parse(id).lock()))
-        .then(compensatable("charge", this::charge))
+        .then(compensatable("charge", this::charge));
+  }
+
+  private SagaDefinition<String> ship(SagaBuilder<String> charged) {
+    Steps<String> steps = Step.on(String.class);
+    return charged
         .then(
             steps
                 .pivotCall("ship", Codec.bytes(), (context, id) -> apply(context, false))
@@ -86,7 +108,7 @@ final class OrderSaga {
           return new Verdict.Ongoing(SLOW_STEP);
         }
       }
-      case PLAIN, REFUSED, UNDO_RETRIED -> {}
+      case PLAIN, REFUSED, UNDO_RETRIED, SIGNALLED -> {}
     }
     return apply(context, false);
   }
@@ -111,11 +133,12 @@ final class OrderSaga {
         connection -> {
           Sql.execute(
               connection,
-              "insert into effect (tx, step, undo, instance) values (?, ?, ?, ?)",
+              "insert into effect (tx, step, undo, instance, release) values (?, ?, ?, ?, ?)",
               id,
               step,
               isUndo,
-              instance);
+              instance,
+              release);
           if (step.equals("ship") && Order.parse(id).isRefused()) {
             throw new Refusal("out of stock");
           }

@@ -9,29 +9,35 @@ import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A process that runs orders. It also runs on the jars of an earlier release, so with {@code join}
- * it must use only released API, and nothing of the harness.
+ * A process that runs orders. It also runs on the jars of an earlier release, so it must use only
+ * released API, and nothing of the harness.
  */
 final class Service {
   private final JoinableLog log;
   private final SagaDefinition<String> first;
   private final SagaDefinition<String> second;
+  private final @Nullable SagaDefinition<String> signalled;
   private final SagaCoordinator sagas;
 
   private Service(JoinableLog log, RuntimeConfig config, OrderSaga orders, boolean shares) {
     this.log = log;
     first = orders.definition(1);
     second = orders.definition(2);
-    sagas =
-        shares
-            ? SagaCoordinator.share(log, config, first, second)
-            : SagaCoordinator.join(log, config, first);
+    if (shares) {
+      signalled = orders.signalled();
+      sagas = SagaCoordinator.share(log, config, first, second, signalled);
+    } else {
+      signalled = null;
+      sagas = SagaCoordinator.join(log, config, first);
+    }
   }
 
-  /** Takes a name, a JDBC URL, the lease, and {@code share} or {@code join}. */
+  /** Takes a name, a JDBC URL, the lease, {@code share} or {@code join}, and the release's name. */
   public static void main(String[] arguments) throws Exception {
     String name = arguments[0];
     String url = arguments[1];
@@ -41,7 +47,8 @@ final class Service {
         HikariDataSource stepPool = Sql.pool(url, 8);
         JdbcTransactionLog log =
             JdbcTransactionLog.open(JdbcLogConfig.builder(logPool).createTables(true).build())) {
-      Service service = new Service(log, config, new OrderSaga(stepPool, name), shares);
+      Service service =
+          new Service(log, config, new OrderSaga(stepPool, name, arguments[4]), shares);
       try (service.sagas;
           Transfers transfers = new Transfers(log, config, shares)) {
         Requests.serve(
@@ -51,6 +58,7 @@ final class Service {
                   case "run" ->
                       service.run(Order.parse(words.get(0)), Duration.parse(words.get(1)));
                   case "cancel" -> service.cancel(Order.parse(words.get(0)));
+                  case "signal" -> service.signal(Order.parse(words.get(0)));
                   case "open-transfers" -> transfers.open(words);
                   case "transfer" -> transfers.run(words.get(0));
                   default -> throw new IllegalArgumentException(verb + ": unknown request");
@@ -60,12 +68,23 @@ final class Service {
   }
 
   private Object run(Order order, Duration wait) throws LogFullException {
-    SagaDefinition<String> saga = order.kind() == Order.Kind.NEW_VERSION ? second : first;
+    SagaDefinition<String> saga =
+        switch (order.kind()) {
+          case NEW_VERSION -> second;
+          case SIGNALLED -> Objects.requireNonNull(signalled);
+          default -> first;
+        };
     Status status = Status.of(sagas.run(saga, order.id(), order.toString(), wait));
     // A wait can expire before the start is durable, which is no acknowledgement.
     return status == Status.UNDECIDED && log.head(order.id()).isEmpty()
         ? Requests.FAILED + "not logged yet"
         : status;
+  }
+
+  /** Sends the approval. Its acceptance implies nothing about the saga's progress. */
+  private Status signal(Order order) {
+    sagas.signal(order.id(), OrderSaga.approval(), "approved");
+    return Status.UNDECIDED;
   }
 
   private Status cancel(Order order) throws ExecutionException, InterruptedException {

@@ -16,8 +16,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -105,35 +107,52 @@ public final class SoakSaga {
   }
 
   private static boolean soak(Path directory, Flags flags, List<Release> earlier) throws Exception {
-    Release initial =
-        earlier.isEmpty()
-            ? Release.current()
-            : earlier.get(Math.floorMod(flags.seed, earlier.size()));
     System.out.printf("seed %d, %d s, lease %d s%n", flags.seed, flags.seconds, LEASE.toSeconds());
     System.out.println(
         PgBouncer.isInstalled()
             ? "instance " + Cluster.POOLED + " uses PgBouncer in transaction mode"
             : "PgBouncer is not installed: running without a pooler");
-    System.out.println(
-        earlier.isEmpty()
-            ? "no released jars found: running without a rolling upgrade; see --released"
-            : "starting with release " + initial);
-    try (Cluster cluster = new Cluster(directory, LEASE);
+    List<Release> sharing = Cluster.shareable(earlier);
+    List<Round> rounds =
+        Round.plan(sharing, earlier, Duration.ofSeconds(flags.seconds), flags.seed);
+    if (earlier.isEmpty()) {
+      System.out.println(
+          "no released jars found: running without a rolling upgrade; see --released");
+    } else if (sharing.isEmpty()) {
+      System.out.println("no earlier release has share: upgrading only from join");
+    } else if (rounds.size() == 1) {
+      System.out.printf(
+          "running one round: upgrades from both share and join need --seconds %d%n",
+          Round.FULL.multipliedBy(2).toSeconds());
+    }
+    for (Round round : rounds) {
+      System.out.printf(
+          "starting with %s, using %s, for %d s%n",
+          round.initial(), round.mode(), round.length().toSeconds());
+      if (!runRound(Files.createDirectory(directory.resolve(round.mode())), round, flags.seed)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean runRound(Path directory, Round round, long seed) throws Exception {
+    try (Cluster cluster = new Cluster(directory, LEASE, round.shares());
         Connection snapshot = cluster.sql().source().getConnection()) {
       // Like a backup, this keeps VACUUM from removing any row version that the run leaves behind.
       Sql.execute(snapshot, "begin isolation level repeatable read");
       Sql.execute(snapshot, "select from effect");
-      cluster.startAll(initial);
-      Faults faults = new Faults(cluster, LEASE, flags.seed);
-      if (!earlier.isEmpty()) {
-        faults.planDeployments(initial);
+      cluster.startAll(round.initial());
+      Faults faults = new Faults(cluster, LEASE, seed);
+      if (round.upgrades()) {
+        faults.planDeployments(round.initial());
       }
       Client client = new Client(cluster);
-      Load load = new Load(client, flags.seed);
+      Load load = new Load(client, seed, round.shares());
       List<String> violations = new ArrayList<>();
       try {
         try (load) {
-          faults.run(Duration.ofSeconds(flags.seconds));
+          faults.run(round.length());
         }
         cluster.awaitAllEnded();
         if (faults.deploymentsLeft() == 0) {
@@ -161,12 +180,29 @@ public final class SoakSaga {
         .equals(Optional.of(Status.DONE));
   }
 
+  private static void printCrossings(Cluster cluster, Client client) throws SQLException {
+    Map<String, Integer> crossings = new TreeMap<>(client.crossings());
+    String takeovers =
+        """
+        select 'step on ' || previous || ', next step on ' || release
+        from (select release, lag(release) over (partition by tx order by seq) as previous
+              from effect) steps
+        where previous <> release
+        """;
+    cluster.sql().strings(takeovers).forEach(each -> crossings.merge(each, 1, Integer::sum));
+    if (!crossings.isEmpty()) {
+      System.out.println("across releases:");
+      crossings.forEach((crossing, count) -> System.out.printf("%8d  %s%n", count, crossing));
+    }
+  }
+
   private static boolean report(Cluster cluster, Client client, List<String> violations)
       throws SQLException {
     Audit audit = client.audit();
     violations.addAll(audit.violations());
     System.out.println("responses:");
     client.responses().forEach((result, count) -> System.out.printf("%8d  %s%n", count, result));
+    printCrossings(cluster, client);
     System.out.printf(
         "%d sagas: %d done, %d undone, %d ran on several instances; %d effects%n",
         audit.logged().size(),

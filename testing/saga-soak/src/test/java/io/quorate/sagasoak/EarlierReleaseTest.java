@@ -119,7 +119,7 @@ class EarlierReleaseTest {
                           cluster.postgres().url("right_bank")));
         }
         Client client = new Client(cluster);
-        Load load = new Load(client, 1);
+        Load load = new Load(client, 1, false);
         try (load) {
           awaitTransfers(cluster, "b", "c");
           acquireDuringPrepare(cluster, right);
