@@ -86,8 +86,9 @@ final class ConsoleTest {
 
     sagas.run(saga, new TxId("b"), "");
     sagas.signal(new TxId("b"), amount, 1L);
-    assertThat(client.act(CANCEL.replace("'a'", "'b'"), OPERATOR).body())
-        .contains("point of no return");
+    ConsoleClient.Reply late = client.act(CANCEL.replace("'a'", "'b'"), OPERATOR);
+    assertThat(late.body()).contains("point of no return");
+    assertThat(late.status()).isEqualTo(409);
   }
 
   @Test
@@ -186,5 +187,19 @@ final class ConsoleTest {
     assertThatThrownBy(() -> builder().allowHost("ops.example:80")).hasMessageStartingWith("host:");
     assertThatThrownBy(() -> builder().coordinator("shop", sagas.coordinator()::operator))
         .hasMessageContaining("twice");
+  }
+
+  @Test
+  void an_error_in_the_authorizer_denies_the_action() throws IOException {
+    TxConsole broken =
+        builder()
+            .authorizer(
+                caller -> {
+                  throw new NoClassDefFoundError("Roles");
+                })
+            .build();
+
+    assertThat(new ConsoleClient(broken).act(CANCEL, OPERATOR).status()).isEqualTo(500);
+    assertUnchanged();
   }
 }

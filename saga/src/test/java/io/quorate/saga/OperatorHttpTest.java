@@ -1,6 +1,7 @@
 package io.quorate.saga;
 
 import static io.quorate.saga.Shop.ORDER;
+import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -69,6 +70,10 @@ class OperatorHttpTest {
                   (c, o) -> shop.did.add("undone")))
           .then(shop.hold)
           .build();
+  private final SagaDefinition<Shop.Order> approved =
+      shop.named("approved")
+          .then(shop.steps.await("amount", Long.class, Duration.ofDays(1)))
+          .build();
   private final HttpClient client = HttpClient.newHttpClient();
   private FileTransactionLog log;
   private SagaCoordinator sagas;
@@ -77,7 +82,7 @@ class OperatorHttpTest {
   @BeforeEach
   void start() throws Exception {
     log = FileTransactionLog.open(directory);
-    sagas = SagaCoordinator.open(log, QUICK, deliver, slow);
+    sagas = SagaCoordinator.open(log, QUICK, deliver, slow, approved);
     server = OperationsExample.serve(sagas, 0);
     server.createContext("/bare", TxHttp.operator(sagas.operator()));
   }
@@ -275,5 +280,31 @@ class OperatorHttpTest {
     assertThat(log.read(new TxId("order/6")))
         .extracting(LogRecord::kind)
         .doesNotContain(LogRecord.Kind.RESOLVE);
+  }
+
+  @Test
+  void a_late_cancellation_returns_200_with_the_direction() throws Exception {
+    truck.set(true);
+    assertThat(sagas.run(deliver, new TxId("order/7"), ORDER)).isInstanceOf(Outcome.Done.class);
+
+    assertAnswer(
+        post("/ops/cancel/order/7", "{\"by\":\"ann\",\"why\":\"x\"}"),
+        200,
+        "\"direction\":\"forward\"");
+  }
+
+  @Test
+  void a_signal_is_validated_and_resumes_the_saga() throws Exception {
+    TxId id = new TxId("order/8");
+    var outcome = sagas.runAsync(approved, id, ORDER);
+    await().until(() -> !log.read(id).isEmpty());
+    String signal = "{\"branch\":\"amount\",\"value\":\"%s\",\"by\":\"%s\",\"why\":\"T-1\"}";
+
+    assertAnswer(post("/ops/signal/order/8", signal.formatted("42", " ")), 400, "by: blank");
+    assertAnswer(post("/ops/signal/nobody", signal.formatted("42", "ann")), 404, "not known");
+    assertAnswer(post("/ops/signal/order/8", signal.formatted("ten", "ann")), 409, "decoded");
+    assertAnswer(post("/ops/signal/order/8", signal.formatted("42", "ann")), 200, "amount");
+
+    assertThat(outcome.get()).isInstanceOf(Outcome.Done.class);
   }
 }

@@ -1,12 +1,13 @@
 package io.quorate.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.core.internal.tx.admin.AdminException;
+import io.quorate.core.internal.tx.admin.Command;
+import io.quorate.core.internal.tx.console.Timeline.Action;
 import io.quorate.core.tx.TxId;
-import io.quorate.core.tx.log.IndeterminateException;
-import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.TxHead;
-import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.Standing;
-import io.quorate.core.tx.runtime.CoordinatorStoppedException;
 import io.quorate.core.tx.search.TxQuery;
 import io.quorate.core.tx.search.TxSummary;
 import io.quorate.saga.SagaCoordinator;
@@ -17,7 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -33,15 +34,6 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 @SuppressWarnings("deprecation") // Spring Boot 3 recognizes only Spring's own Nullable.
 final class SagasEndpoint {
   private static final int PAGE = 100;
-
-  /** What an operator can do with a saga. */
-  enum Action {
-    RETRY,
-    TAKE_AS_DONE,
-    TAKE_AS_UNDONE,
-    UNDO,
-    CANCEL
-  }
 
   private final SagaCoordinator sagas;
 
@@ -98,12 +90,16 @@ final class SagasEndpoint {
     return respond(() -> detail(find(id)));
   }
 
-  /** Resolves a parked step or cancels the saga, in the name of the authenticated user. */
+  /**
+   * Resolves a parked step, sends a signal or cancels the saga, in the name of the authenticated
+   * user. {@code value} is the encoded signal or result.
+   */
   @WriteOperation
   WebEndpointResponse<Map<String, Object>> act(
       SecurityContext security,
       Action action,
       @org.springframework.lang.Nullable String step,
+      @org.springframework.lang.Nullable String value,
       String why,
       @Selector(match = Selector.Match.ALL_REMAINING) String... id) {
     Principal user = security.getPrincipal();
@@ -111,15 +107,9 @@ final class SagasEndpoint {
     return respond(
         () -> {
           TxId tx = find(id).id();
-          if (action == Action.CANCEL) {
-            Standing unused = sagas.operator().cancel(tx, by, why);
-          } else if (step == null) {
-            throw new IllegalArgumentException("step: missing (expected: the parked step)");
-          } else {
-            var resolution =
-                new Resolution(step, Resolution.Action.valueOf(action.name()), by, why);
-            Standing unused = sagas.operator().resolve(tx, resolution);
-          }
+          Optional<byte[]> encoded = Optional.ofNullable(value).map(text -> text.getBytes(UTF_8));
+          Command command = new Command(tx, action, Optional.ofNullable(step), encoded, by, why);
+          Standing unused = command.run(sagas.operator());
           return detail(find(id));
         });
   }
@@ -131,7 +121,7 @@ final class SagasEndpoint {
         .search()
         .get(id)
         .filter(SagasEndpoint::isSaga)
-        .orElseThrow(() -> new NoSuchElementException("id: " + id + " (expected: a known saga)"));
+        .orElseThrow(() -> new AdminException(404, "id: " + id + " (expected: a known saga)"));
   }
 
   private static Map<String, Object> summary(TxSummary saga) {
@@ -145,7 +135,12 @@ final class SagasEndpoint {
   }
 
   private Map<String, Object> detail(TxSummary saga) {
-    Standing standing = sagas.operator().show(saga.id()).orElseThrow().standing();
+    Standing standing =
+        sagas
+            .operator()
+            .show(saga.id())
+            .orElseThrow(() -> AdminException.unknown(saga.id()))
+            .standing();
     Map<String, Object> outcome = new LinkedHashMap<>(standing.outcome().toMap());
     outcome.remove("value");
     Map<String, Object> steps = new LinkedHashMap<>();
@@ -169,18 +164,12 @@ final class SagasEndpoint {
       Supplier<Map<String, Object>> operation) {
     try {
       return new WebEndpointResponse<>(operation.get());
-    } catch (NoSuchElementException unknown) {
-      return error(404, unknown);
-    } catch (CoordinatorStoppedException | LogUnavailableException | IndeterminateException down) {
-      return error(503, down);
-    } catch (IllegalArgumentException malformed) {
-      return error(400, malformed);
-    } catch (IllegalStateException wrongState) {
-      return error(409, wrongState);
+    } catch (RuntimeException failed) {
+      AdminException failure = AdminException.of(failed);
+      if (failure.status() == 500) {
+        throw failed; // Spring logs it, and renders it as the application has configured.
+      }
+      return new WebEndpointResponse<>(Map.of("error", failure.reason()), failure.status());
     }
-  }
-
-  private static WebEndpointResponse<Map<String, Object>> error(int status, Exception failure) {
-    return new WebEndpointResponse<>(Map.of("error", String.valueOf(failure.getMessage())), status);
   }
 }

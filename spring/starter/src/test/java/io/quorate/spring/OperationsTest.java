@@ -60,6 +60,13 @@ class OperationsTest {
     }
 
     @Bean
+    SagaDefinition<String> approval() {
+      return SagaDefinition.named("approval", 1, String.class)
+          .then(Step.on(String.class).await("amount", Long.class, Duration.ofDays(1)))
+          .build();
+    }
+
+    @Bean
     TxConsole.Authorizer operators() {
       return caller -> caller.principal().map(Principal::getName);
     }
@@ -79,7 +86,7 @@ class OperationsTest {
   private ConfigurableApplicationContext startWithParkedSaga(String... properties) {
     var context = applications.serve(Shop.class, properties);
     address = address(context);
-    SagaDefinition<String> order = context.getBean(SagaDefinition.class);
+    SagaDefinition<String> order = context.getBean("order", SagaDefinition.class);
     assertThat(context.getBean(Sagas.class).run(order, "order/1", "lamp", Duration.ofMinutes(5)))
         .isInstanceOf(Outcome.Parked.class);
     context.getBean(Shop.class).isBroken.set(false);
@@ -172,5 +179,28 @@ class OperationsTest {
     assertThat(excess.headers().firstValueAsLong("Retry-After").orElseThrow()).isBetween(1L, 3600L);
     assertThat(Applications.send(address, "/limited", null, Map.of()).statusCode()).isEqualTo(200);
     assertThat(send("/free", null)).isEqualTo("200 hello");
+  }
+
+  @Test
+  @SuppressWarnings("unchecked")
+  void the_endpoint_sends_signals_and_results_and_accepts_a_late_cancellation() throws Exception {
+    var context =
+        startWithParkedSaga(
+            "management.endpoints.web.exposure.include=*",
+            "management.endpoint.sagas.access=unrestricted");
+    SagaDefinition<String> approval = context.getBean("approval", SagaDefinition.class);
+    var approved = context.getBean(SagaCoordinator.class).runAsync(approval, new TxId("a"), "");
+    await().until(() -> send("/actuator/sagas/a", null).startsWith("200 "));
+    String command = "{\"action\":\"%s\",\"step\":\"%s\",\"value\":\"42\",\"why\":\"T-1\"}";
+
+    assertThat(send("/actuator/sagas/a", "{\"action\":\"signal\",\"why\":\"x\"}"))
+        .startsWith("400 ");
+    assertThat(send("/actuator/sagas/a", command.formatted("signal", "other"))).startsWith("409 ");
+    assertThat(send("/actuator/sagas/a", command.formatted("signal", "amount"))).startsWith("200 ");
+    assertThat(approved.get()).isInstanceOf(Outcome.Done.class);
+    assertThat(send("/actuator/sagas/a", "{\"action\":\"cancel\",\"why\":\"x\"}"))
+        .startsWith("200 ");
+    assertThat(send("/actuator/sagas/order/1", command.formatted("takeAsDone", "ship")))
+        .startsWith("200 ");
   }
 }

@@ -2,6 +2,8 @@ package io.quorate.core.tx.machine;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.AuditText;
+
 /**
  * An operator's decision about a parked transaction. The log retains it, with the name and reason,
  * for as long as it retains the transaction.
@@ -35,18 +37,6 @@ public record Resolution(String branch, Action action, String by, String why) {
   public Resolution {
     requireNonNull(branch, "branch");
     requireNonNull(action, "action");
-    requireText("by", by);
-    requireText("why", why);
-  }
-
-  private static void requireText(String field, String value) {
-    requireNonNull(value, field);
-    if (value.isBlank()) {
-      throw new IllegalArgumentException(field + ": blank (expected: a name or reason, for audit)");
-    }
-    if (value.length() > TEXT_LENGTH_MAX) {
-      throw new IllegalArgumentException(
-          "%s: %d characters (expected: <= %d)".formatted(field, value.length(), TEXT_LENGTH_MAX));
-    }
+    AuditText.require(by, why, TEXT_LENGTH_MAX);
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.runtime;
 
+import io.quorate.core.internal.tx.admin.CommandTarget;
 import io.quorate.core.internal.tx.admin.OperatorCommands;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.TxHead;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * is recorded in the log with the operator's name and reason, and is retained as long as its
  * transaction. Thread-safe; all methods are blocking.
  */
-public final class Operator {
+public final class Operator implements CommandTarget {
 
   /** The maximum number of results per call. */
   public static final int LIMIT_MAX = OperatorCommands.LIMIT_MAX;
@@ -75,6 +76,7 @@ public final class Operator {
   }
 
   /** Returns the full details of a transaction, or empty if the ID is unknown or has expired. */
+  @Override
   public Optional<TransactionView> show(TxId tx) {
     return commands.show(tx);
   }
@@ -92,6 +94,7 @@ public final class Operator {
    * @throws io.quorate.core.tx.log.IndeterminateException if the decision may or may not have been
    *     recorded; check with {@link #show} once the log is available
    */
+  @Override
   public Standing resolve(TxId tx, Resolution resolution) {
     return commands.resolve(tx, resolution);
   }
@@ -103,6 +106,7 @@ public final class Operator {
    * @param result the result, encoded with the step's codec
    * @throws RuntimeException in the same cases as {@link #resolve}
    */
+  @Override
   public Standing takeAsDone(TxId tx, String branch, byte[] result, String by, String why) {
     return commands.takeAsDone(tx, branch, result, by, why);
   }
@@ -116,6 +120,7 @@ public final class Operator {
    *     reason
    * @throws RuntimeException in the same cases as {@link #resolve}
    */
+  @Override
   public Standing signal(TxId tx, String branch, byte[] value, String by, String why) {
     return commands.signal(tx, branch, value, by, why);
   }
@@ -142,6 +147,7 @@ public final class Operator {
    * @return the transaction's state after the request, which shows whether it is rolling back
    * @throws RuntimeException in the same cases as {@link #resolve}
    */
+  @Override
   public Standing cancel(TxId tx, String by, String why) {
     return commands.cancel(tx, by, why);
   }

@@ -3,6 +3,7 @@ package io.quorate.core.internal.tx.admin;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.concurrent.Scheduler;
+import io.quorate.core.internal.tx.AuditText;
 import io.quorate.core.internal.tx.SignalTarget;
 import io.quorate.core.internal.tx.engine.Engine;
 import io.quorate.core.tx.TxId;
@@ -119,8 +120,8 @@ public final class OperatorCommands {
   /** Implements {@code Operator.signal}. */
   public Standing signal(TxId tx, String branch, byte[] value, String by, String why) {
     requireNonNull(value, "value");
-    Resolution unused =
-        new Resolution(branch, Resolution.Action.RETRY, by, why); // Validates the texts.
+    requireNonNull(branch, "branch");
+    AuditText.require(by, why, Resolution.TEXT_LENGTH_MAX);
     TransactionProtocol<?> protocol = protocolOf(tx);
     if (!(protocol instanceof SignalTarget<?> target)) {
       throw new RequestRefusedException(
@@ -147,7 +148,8 @@ public final class OperatorCommands {
   public int resolveAll(
       Predicate<ParkedBranch> filter, Resolution.Action action, String by, String why) {
     requireNonNull(filter, "filter");
-    Resolution unused = new Resolution("", action, by, why); // Checks them.
+    requireNonNull(action, "action");
+    AuditText.require(by, why, Resolution.TEXT_LENGTH_MAX);
     int resolved = 0;
     List<TxHead> page = list(Set.of(TxHead.Status.PARKED), null, LIMIT_MAX);
     while (!page.isEmpty()) {
@@ -193,14 +195,8 @@ public final class OperatorCommands {
   /** Implements {@code Operator.cancel}. */
   public Standing cancel(TxId tx, String by, String why) {
     requireNonNull(tx, "tx");
-    String reason = requireText("why", why) + " (by " + requireText("by", by) + ")";
+    AuditText.requireNotBlank(by, why);
+    String reason = why + " (by " + by + ")";
     return scheduler.join(engine.get().dispatch(tx, now -> new Input.Cancel(reason, now)));
-  }
-
-  private static String requireText(String field, String value) {
-    if (requireNonNull(value, field).isBlank()) {
-      throw new IllegalArgumentException(field + ": blank (expected: a name or reason, for audit)");
-    }
-    return value;
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.remote.http;
 
+import io.quorate.core.internal.tx.admin.AdminException;
 import io.quorate.core.internal.tx.console.ConsoleRequest;
 import java.util.Locale;
 import java.util.Map;
@@ -31,17 +32,17 @@ record ConsoleGuard(Set<String> hosts) {
   private static final Pattern LITERAL =
       Pattern.compile("localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+]");
 
-  void requireKnownHost(ConsoleRequest request) throws Refused {
+  void requireKnownHost(ConsoleRequest request) {
     String name = authority(request).replaceFirst(":\\d+$", "");
     if (!LITERAL.matcher(name).matches() && !hosts.contains(name)) {
-      throw new Refused(
+      throw new AdminException(
           403,
           "Host: " + name + " (expected: localhost, an IP address, or a name given to allowHost)");
     }
   }
 
   /** Holds even if the application's CORS configuration admits other origins. */
-  void requireSameOrigin(ConsoleRequest request) throws Refused {
+  void requireSameOrigin(ConsoleRequest request) {
     Optional<String> site = request.headers().apply("Sec-Fetch-Site");
     Optional<String> origin = request.headers().apply("Origin");
     // Browsers send Sec-Fetch-Site only over HTTPS and to loopback.
@@ -51,7 +52,7 @@ record ConsoleGuard(Set<String> hosts) {
             : origin.isEmpty()
                 || origin.get().replaceFirst("^https?://", "").equals(authority(request));
     if (!isSame) {
-      throw new Refused(
+      throw new AdminException(
           403, "Origin: " + origin.orElse("another site") + " (expected: the console's own)");
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.remote.http;
 
+import io.quorate.core.internal.tx.admin.AdminException;
 import io.quorate.core.internal.tx.console.Timeline;
 import io.quorate.core.internal.tx.console.Timeline.State;
 import io.quorate.core.internal.tx.console.TimelineReader;
@@ -69,15 +70,16 @@ final class ConsoleQueries {
     }
   }
 
-  ConsoleJson.Detail detail(ConsoleSource source, RequestQuery query) throws Refused {
+  ConsoleJson.Detail detail(ConsoleSource source, RequestQuery query) {
     TxId tx = new TxId(query.value("id", ""));
     String end = query.value("end", "999999999");
     if (!end.matches("[1-9][0-9]{0,8}")) {
-      throw new Refused(400, "end: " + end + " (expected: 1..999999999)");
+      throw new AdminException(400, "end: " + end + " (expected: 1..999999999)");
     }
     // In this order, the head is never older than the records, so an ended one has its end time.
-    ConsoleSource.History history = source.history(tx).orElseThrow(() -> Refused.unknown(tx));
-    TxSummary summary = source.search().get(tx).orElseThrow(() -> Refused.unknown(tx));
+    ConsoleSource.History history =
+        source.history(tx).orElseThrow(() -> AdminException.unknown(tx));
+    TxSummary summary = source.search().get(tx).orElseThrow(() -> AdminException.unknown(tx));
     Timeline timeline = timeline(history.records());
     List<ConsoleJson.Node> nodes = nodes(timeline.nodes());
     String setAside = history.setAside();

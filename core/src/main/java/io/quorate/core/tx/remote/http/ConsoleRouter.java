@@ -2,13 +2,11 @@ package io.quorate.core.tx.remote.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.internal.tx.admin.AdminException;
 import io.quorate.core.internal.tx.console.ConsoleRequest;
 import io.quorate.core.internal.tx.console.ConsoleResponse;
 import io.quorate.core.tx.log.IndeterminateException;
-import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.remote.ForeignText;
-import io.quorate.core.tx.runtime.CoordinatorStoppedException;
-import io.quorate.core.tx.runtime.OverloadedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -39,26 +37,25 @@ record ConsoleRouter(
   ConsoleResponse handle(ConsoleRequest request) throws IOException {
     try {
       return route(request);
-    } catch (Refused refused) {
-      return problem(refused.status, String.valueOf(refused.getMessage()));
-    } catch (IndeterminateException unknown) {
-      return problem(
-          503, "check the timeline before you repeat the action: " + unknown.getMessage());
-    } catch (CoordinatorStoppedException
-        | LogUnavailableException
-        | OverloadedException unavailable) {
-      return problem(503, String.valueOf(unavailable.getMessage()));
-    } catch (IllegalArgumentException malformed) {
-      return problem(400, String.valueOf(malformed.getMessage()));
-    } catch (IllegalStateException doesNotFit) {
-      return problem(409, String.valueOf(doesNotFit.getMessage()));
-    } catch (RuntimeException failed) {
+    } catch (AdminException refused) {
+      return problem(refused.status(), refused.reason());
+    } catch (IOException disconnected) {
+      throw disconnected;
+    } catch (Throwable failed) {
+      AdminException failure = AdminException.of(failed);
+      if (failure.status() != 500) {
+        String advice =
+            failed instanceof IndeterminateException
+                ? "check the timeline before you repeat the action: "
+                : "";
+        return problem(failure.status(), advice + failure.reason());
+      }
       LOG.warn("console request failed path={}", ForeignText.reason(request.path()), failed);
       return problem(500, "the request failed; see the application's log");
     }
   }
 
-  private ConsoleResponse route(ConsoleRequest request) throws IOException, Refused {
+  private ConsoleResponse route(ConsoleRequest request) throws IOException {
     guard.requireKnownHost(request);
     String path = request.path();
     List<String> methods = path.equals(ACTION) ? List.of("POST") : List.of("GET", "HEAD");
@@ -82,7 +79,7 @@ record ConsoleRouter(
     return response(200, Map.of("Content-Type", JSON), api(request));
   }
 
-  private byte[] api(ConsoleRequest request) throws IOException, Refused {
+  private byte[] api(ConsoleRequest request) throws IOException {
     return switch (request.path()) {
       case "/api/session" -> ConsoleJson.SESSION.encode(session(request));
       case "/api/counts" ->
@@ -101,11 +98,11 @@ record ConsoleRouter(
         actions.perform(request, query.value("source", ""), source(query));
         yield "{}".getBytes(UTF_8);
       }
-      default -> throw new Refused(404, "no such path");
+      default -> throw new AdminException(404, "no such path");
     };
   }
 
-  private ConsoleJson.Session session(ConsoleRequest request) throws Refused {
+  private ConsoleJson.Session session(ConsoleRequest request) {
     List<ConsoleJson.Source> all = new ArrayList<>();
     for (var source : sources.entrySet()) {
       boolean hasCoordinator = source.getValue() instanceof ConsoleSource.OfCoordinator;
@@ -121,16 +118,17 @@ record ConsoleRouter(
     return RequestQuery.of(request.query(), Set.of(names));
   }
 
-  private ConsoleSource source(RequestQuery query) throws Refused {
+  private ConsoleSource source(RequestQuery query) {
     String name = query.value("source", "");
     ConsoleSource source = sources.get(name);
     if (source == null) {
-      throw new Refused(404, "source: %s (expected: one of %s)".formatted(name, sources.keySet()));
+      throw new AdminException(
+          404, "source: %s (expected: one of %s)".formatted(name, sources.keySet()));
     }
     return source;
   }
 
-  private static ConsoleResponse file(String path) throws IOException, Refused {
+  private static ConsoleResponse file(String path) throws IOException {
     Matcher name = FILE.matcher(path);
     String type = name.matches() ? FILE_TYPES.get(name.group(1)) : null;
     try (InputStream file =
@@ -138,7 +136,7 @@ record ConsoleRouter(
             ? null
             : ConsoleRouter.class.getResourceAsStream("/META-INF/quorate/console" + path)) {
       if (file == null) {
-        throw new Refused(404, "no such path");
+        throw new AdminException(404, "no such path");
       }
       return response(200, Map.of("Content-Type", type + "; charset=utf-8"), file.readAllBytes());
     }

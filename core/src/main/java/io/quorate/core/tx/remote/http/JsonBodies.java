@@ -1,5 +1,6 @@
 package io.quorate.core.tx.remote.http;
 
+import io.quorate.core.internal.tx.admin.AdminException;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.codec.PayloadException;
 import io.quorate.core.tx.remote.ForeignText;
@@ -22,19 +23,18 @@ final class JsonBodies {
   }
 
   /** A form on a foreign web page can post to this server too, but not with this content type. */
-  static <T> T read(@Nullable String type, InputStream in, Codec<T> codec)
-      throws IOException, Refused {
+  static <T> T read(@Nullable String type, InputStream in, Codec<T> codec) throws IOException {
     if (type == null || !type.split(";", 2)[0].strip().equalsIgnoreCase("application/json")) {
-      throw new Refused(415, "Content-Type: " + type + " (expected: application/json)");
+      throw new AdminException(415, "Content-Type: " + type + " (expected: application/json)");
     }
     byte[] body = in.readNBytes(BYTES_MAX + 1);
     if (body.length > BYTES_MAX) {
-      throw new Refused(413, "body too long (expected: <= " + BYTES_MAX + " bytes)");
+      throw new AdminException(413, "body too long (expected: <= " + BYTES_MAX + " bytes)");
     }
     try {
       return codec.decode(body);
     } catch (PayloadException malformed) {
-      throw new Refused(400, String.valueOf(malformed.getMessage()));
+      throw new AdminException(400, String.valueOf(malformed.getMessage()));
     }
   }
 }

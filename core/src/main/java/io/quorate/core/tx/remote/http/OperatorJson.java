@@ -1,5 +1,10 @@
 package io.quorate.core.tx.remote.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.core.internal.tx.admin.Command;
+import io.quorate.core.internal.tx.console.Timeline.Action;
+import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TxHead;
@@ -32,13 +37,30 @@ final class OperatorJson {
   static final Codec<ToResolve> TO_RESOLVE = Codec.json(ToResolve.class);
   static final Codec<ToCancel> TO_CANCEL = Codec.json(ToCancel.class);
 
+  static final Codec<ToSignal> TO_SIGNAL = Codec.json(ToSignal.class);
   static final Codec<Retried> RETRIED = Codec.json(Retried.class);
 
   private OperatorJson() {}
 
   /** What to decide about a branch. */
   record ToResolve(
-      String branch, Resolution.Action action, String by, String why, Optional<String> result) {}
+      String branch, Resolution.Action action, String by, String why, Optional<String> result) {
+    Command toCommand(TxId tx) {
+      return new Command(
+          tx, Action.valueOf(action.name()), Optional.of(branch), bytes(result), by, why);
+    }
+  }
+
+  /** A signal for a waiting step. */
+  record ToSignal(String branch, String by, String why, Optional<String> value) {
+    Command toCommand(TxId tx) {
+      return new Command(tx, Action.SIGNAL, Optional.of(branch), bytes(value), by, why);
+    }
+  }
+
+  private static Optional<byte[]> bytes(Optional<String> encoded) {
+    return encoded.map(text -> text.getBytes(UTF_8));
+  }
 
   /** Which parked branches to retry: those that meet all conditions given. */
   record ToRetry(
@@ -58,7 +80,11 @@ final class OperatorJson {
   record Retried(int retried) {}
 
   /** Who undoes or retries, and why. */
-  record ToCancel(String by, String why) {}
+  record ToCancel(String by, String why) {
+    Command toCommand(TxId tx) {
+      return new Command(tx, Action.CANCEL, Optional.empty(), Optional.empty(), by, why);
+    }
+  }
 
   /**
    * A page.

@@ -106,6 +106,9 @@ public final class TxHttp {
    * io.quorate.core.tx.machine.Resolution.Action}), {@code by} and {@code why}</td><td>Resolves a
    * parked branch and returns the transaction's new state. The decision is final and is
    * logged</td></tr>
+   * <tr><td>{@code POST signal/ID} with {@code branch}, {@code value}, {@code by} and {@code
+   * why}</td><td>Sends a signal to a saga step and returns the saga's new state. The value is a
+   * string in the encoding of the step's codec</td></tr>
    * <tr><td>{@code POST retry-all?definition=NAME&branch=NAME&cause=TEXT&since=INSTANT} with {@code
    * by} and {@code why}</td><td>Retries the parked branches that match all given filters</td></tr>
    * <tr><td>{@code POST cancel/ID} with {@code by} and {@code why}</td><td>Requests a rollback and
@@ -116,8 +119,8 @@ public final class TxHttp {
    * <p>An error response has a one-sentence {@code error} field. The status is 400 for a malformed
    * request, 404 for an unknown path or ID, 405 for a wrong method, 409 for a decision that is
    * invalid in the transaction's state, 413 for a body larger than 16 KiB, 415 for a body that is
-   * not {@code application/json}, and 503 if the coordinator or its log is unavailable. After a
-   * 503, look up the transaction to see whether the decision was recorded.
+   * not {@code application/json}, and 503 if the coordinator or its log is unavailable or
+   * overloaded. After a 503, look up the transaction to see whether the decision was recorded.
    *
    * <p><b>Security.</b> This API has no authentication and does not verify {@code by}. Any client
    * that can reach it can decide the outcome of transactions and read participants' results. Mount

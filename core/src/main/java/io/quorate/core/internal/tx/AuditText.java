@@ -1,0 +1,29 @@
+package io.quorate.core.internal.tx;
+
+import static java.util.Objects.requireNonNull;
+
+/** Validates the name and the reason that are recorded with an operator's action. */
+public final class AuditText {
+  private AuditText() {}
+
+  /** Throws {@link IllegalArgumentException} if either text is blank or too long. */
+  public static void require(String by, String why, int lengthMax) {
+    requireText("by", by, lengthMax);
+    requireText("why", why, lengthMax);
+  }
+
+  /** Checks the texts of a cancellation, which may have any length. */
+  public static void requireNotBlank(String by, String why) {
+    require(by, why, Integer.MAX_VALUE);
+  }
+
+  private static void requireText(String field, String value, int lengthMax) {
+    if (requireNonNull(value, field).isBlank()) {
+      throw new IllegalArgumentException(field + ": blank (expected: a name or reason, for audit)");
+    }
+    if (value.length() > lengthMax) {
+      throw new IllegalArgumentException(
+          "%s: %d characters (expected: <= %d)".formatted(field, value.length(), lengthMax));
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.quorate.core.internal.tx.admin;
+
+import io.quorate.core.internal.tx.AuditText;
+import io.quorate.core.internal.tx.console.Timeline.Action;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.machine.Resolution;
+import io.quorate.core.tx.machine.Standing;
+import io.quorate.core.tx.remote.ForeignText;
+import java.util.Optional;
+
+/**
+ * An operator's action on one transaction, as a front end has parsed it. The constructor throws
+ * {@link IllegalArgumentException} for a malformed command.
+ *
+ * @param branch the step or branch; only a cancellation needs none
+ * @param value the encoded value of a signal, or the result of a step that is taken as done
+ */
+public record Command(
+    TxId tx,
+    Action action,
+    Optional<String> branch,
+    Optional<byte[]> value,
+    String by,
+    String why) {
+  public Command {
+    if (action == Action.CANCEL) {
+      AuditText.requireNotBlank(by, why);
+    } else if (branch.isEmpty()) {
+      throw new IllegalArgumentException("step: missing (expected: the parked or waiting step)");
+    } else {
+      AuditText.require(by, why, Resolution.TEXT_LENGTH_MAX);
+    }
+    if (value.isPresent() && action != Action.SIGNAL && action != Action.TAKE_AS_DONE) {
+      throw new IllegalArgumentException(
+          "result or value: given with " + action + " (expected: TAKE_AS_DONE or SIGNAL)");
+    }
+  }
+
+  /**
+   * Runs the command, and returns the transaction's new state. A cancellation that comes too late
+   * succeeds without an effect.
+   *
+   * @throws AdminException if the transaction is unknown, its state does not allow the command, or
+   *     the coordinator has stopped; {@link AdminException#of} classifies the other failures
+   */
+  public Standing run(CommandTarget target) {
+    try {
+      return dispatch(target, branch.orElse(""));
+    } catch (IllegalArgumentException rejected) {
+      throw target.show(tx).isEmpty() ? AdminException.unknown(tx) : AdminException.of(rejected);
+    } catch (IllegalStateException rejected) {
+      throw AdminException.of(rejected);
+    }
+  }
+
+  /** Runs the command like {@link #run}, but fails if a cancellation has no effect. */
+  public void runStrictly(CommandTarget target) {
+    boolean cancels = action == Action.CANCEL;
+    Standing before = target.show(tx).orElseThrow(() -> AdminException.unknown(tx)).standing();
+    if (cancels && before.direction() == Outcome.Direction.BACKWARD) {
+      throw new AdminException(
+          409, "transaction " + tx + ": its rollback has already been decided");
+    }
+    Standing after = run(target);
+    if (cancels && after.direction() != Outcome.Direction.BACKWARD) {
+      throw new AdminException(409, "transaction " + tx + " is past its point of no return");
+    }
+  }
+
+  private Standing dispatch(CommandTarget target, String step) {
+    return switch (action) {
+      case CANCEL -> target.cancel(tx, by, why);
+      case SIGNAL -> target.signal(tx, step, value.orElse(new byte[0]), by, why);
+      case RETRY, TAKE_AS_DONE, TAKE_AS_UNDONE, UNDO ->
+          value.isPresent()
+              ? target.takeAsDone(tx, step, value.get(), by, why)
+              : target.resolve(
+                  tx, new Resolution(step, Resolution.Action.valueOf(action.name()), by, why));
+    };
+  }
+
+  /** Returns the fields for a log line, without the value, which may be confidential. */
+  @Override
+  public String toString() {
+    return "tx=%s branch=%s action=%s by=%s why=%s"
+        .formatted(
+            tx,
+            ForeignText.reason(branch.orElse("")),
+            action,
+            ForeignText.reason(by),
+            ForeignText.reason(why));
+  }
+}
