@@ -2,7 +2,8 @@ package io.quorate.tcc;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.core.time.Timers;
+import io.quorate.core.internal.concurrent.BackgroundLoop;
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.tx.barrier.HeldBranch;
 import io.quorate.core.tx.remote.Inquiry;
 import java.sql.Connection;
@@ -46,13 +47,22 @@ public final class HeldSweeper implements AutoCloseable {
   private final Inquiry inquiry;
   private final Duration lease;
   private final List<JdbcBackend> participants;
-  private final Timers timers = Timers.system("quorate-held-sweeper");
+  private final BackgroundLoop loop;
   private final ReentrantLock sweeping = new ReentrantLock();
 
   private HeldSweeper(Inquiry inquiry, Duration lease, List<JdbcBackend> participants) {
     this.inquiry = requireNonNull(inquiry, "inquiry");
     this.lease = lease;
     this.participants = participants;
+    this.loop =
+        new BackgroundLoop(
+            "quorate-held-sweeper",
+            lease,
+            () -> {
+              int unused = sweep();
+              return lease;
+            },
+            (failure, isFirst) -> LOGGER.warn("sweep failed", failure));
   }
 
   /**
@@ -68,7 +78,7 @@ public final class HeldSweeper implements AutoCloseable {
    */
   public static HeldSweeper start(
       Inquiry inquiry, Duration lease, Participant<?, ?>... participants) {
-    new TccConfig(TccConfig.defaults().runtime(), Duration.ZERO, requireNonNull(lease, "lease"));
+    TccConfig.requireLease(requireNonNull(lease, "lease"));
     List<JdbcBackend> swept = swept(Arrays.asList(participants));
     if (swept.size() < participants.length || swept.isEmpty()) {
       throw new IllegalArgumentException(
@@ -95,24 +105,8 @@ public final class HeldSweeper implements AutoCloseable {
   }
 
   private static HeldSweeper started(HeldSweeper sweeper) {
-    sweeper.schedule();
+    Scheduler.system().start(sweeper.loop, sweeper.lease);
     return sweeper;
-  }
-
-  private void schedule() {
-    try {
-      Timers.Timer unused = timers.after(lease, () -> Thread.startVirtualThread(this::sweepAgain));
-    } catch (IllegalStateException closed) {
-      LOGGER.debug("sweeper closed", closed);
-    }
-  }
-
-  private void sweepAgain() {
-    try {
-      int unused = sweep();
-    } finally {
-      schedule();
-    }
   }
 
   /**
@@ -191,6 +185,6 @@ public final class HeldSweeper implements AutoCloseable {
   /** Stops sweeping. A sweep that is in progress runs to completion. */
   @Override
   public void close() {
-    timers.close();
+    loop.close();
   }
 }

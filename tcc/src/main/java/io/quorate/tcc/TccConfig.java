@@ -33,8 +33,13 @@ public record TccConfig(RuntimeConfig runtime, Duration patience, @Nullable Dura
       throw new IllegalArgumentException(
           "patience: %s (expected: PT0S..%s)".formatted(patience, PATIENCE_MAX));
     }
-    if (lease != null
-        && (lease.compareTo(LEASE_MIN) < 0 || lease.compareTo(RuntimeConfig.DURATION_MAX) > 0)) {
+    if (lease != null) {
+      requireLease(lease);
+    }
+  }
+
+  static void requireLease(Duration lease) {
+    if (lease.compareTo(LEASE_MIN) < 0 || lease.compareTo(RuntimeConfig.DURATION_MAX) > 0) {
       throw new IllegalArgumentException(
           "lease: %s (expected: %s..%s)".formatted(lease, LEASE_MIN, RuntimeConfig.DURATION_MAX));
     }

@@ -2,9 +2,10 @@ package io.quorate.twopc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.concurrent.BackgroundLoop;
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.time.BoundedWait;
 import io.quorate.core.time.Ticker;
-import io.quorate.core.time.Timers;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
@@ -48,7 +49,10 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   private final Sessions sessions;
   private final InDoubtRecovery sweep;
   private final Ticker ticker;
-  private final Timers timers;
+
+  /** Expiry has its own loop, because recovery waits for databases, which may hang. */
+  private final List<BackgroundLoop> loops;
+
   private final ReentrantLock sweeping = new ReentrantLock();
   private volatile boolean closed;
   private volatile long sweepAtNanos;
@@ -68,7 +72,10 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
       Sessions.Session unused = sessions.current(); // Rejects a reused epoch now.
     }
     this.sweep = new InDoubtRecovery(runtime, branches, sessions, ticker);
-    this.timers = Timers.system("quorate-twopc-" + config.name());
+    this.loops =
+        List.of(
+            loop("quorate-twopc-expiry-" + config.name(), sweep::expire),
+            loop("quorate-twopc-sweep-" + config.name(), this::recover));
     this.sweepAtNanos = ticker.nanos();
   }
 
@@ -93,7 +100,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
       TransactionLog log, TwoPhaseConfig config, Participant... participants)
       throws EpochHeldException {
     TwoPhaseCoordinator coordinator = open(log, config, Ticker.system(), participants);
-    coordinator.tick();
+    coordinator.startLoops();
     return coordinator;
   }
 
@@ -139,7 +146,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   public static TwoPhaseCoordinator share(
       JoinableLog log, TwoPhaseConfig config, Participant... participants) {
     TwoPhaseCoordinator coordinator = share(log, config, Ticker.system(), participants);
-    coordinator.tick();
+    coordinator.startLoops();
     return coordinator;
   }
 
@@ -287,34 +294,36 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     return !closed && state().status() != CoordinatorState.Status.STOPPED;
   }
 
-  private void tick() {
-    try {
-      Timers.Timer unused =
-          timers.after(
-              TICK, () -> Thread.ofVirtual().name("quorate-twopc-sweep").start(this::lookAndTick));
-    } catch (IllegalStateException over) {
-      // Closed: there is nothing more to look at.
-      closed = true;
-    }
+  private BackgroundLoop loop(String name, Runnable task) {
+    return new BackgroundLoop(
+        name,
+        TICK,
+        () -> {
+          task.run();
+          return TICK;
+        },
+        (failure, isFirst) -> {
+          if (isRunning()) {
+            LOGGER.warn("sweep failed", failure);
+          }
+        });
   }
 
-  /** Recovers in-doubt transactions once, and schedules the next run in a second. */
-  private void lookAndTick() {
-    tick(); // First: a database that hangs must not keep transactions from expiring.
-    try {
-      look();
-    } catch (RuntimeException | Error failed) {
-      if (isRunning()) {
-        LOGGER.warn("sweep failed", failed);
-      }
-    }
+  /** Starts expiry and recovery in the background. */
+  void startLoops() {
+    loops.forEach(loop -> Scheduler.system().start(loop, TICK));
   }
 
-  /** Recovers in-doubt transactions once. One run at a time. */
+  /** Runs one iteration of both loops on the calling thread. */
   void look() {
     if (!closed) {
       sweep.expire();
     }
+    recover();
+  }
+
+  /** Recovers in-doubt transactions once. One run at a time. */
+  private void recover() {
     if (!sweeping.tryLock()) {
       return;
     }
@@ -356,7 +365,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    timers.close();
+    loops.forEach(BackgroundLoop::close);
     long deadline =
         Ticker.system().nanos()
             + Math.min(config.callTimeout().toNanos(), SWEEP_WAIT_MAX.toNanos());

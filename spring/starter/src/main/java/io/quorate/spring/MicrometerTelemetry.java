@@ -13,10 +13,13 @@ import io.opentelemetry.api.metrics.MeterProvider;
 import io.opentelemetry.api.metrics.ObservableMeasurement;
 import io.opentelemetry.api.trace.TracerProvider;
 import io.opentelemetry.context.propagation.ContextPropagators;
+import io.quorate.core.internal.concurrent.BackgroundLoop;
+import io.quorate.core.internal.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the libraries' OpenTelemetry metrics to Micrometer, under the same names. It supports
@@ -24,10 +27,11 @@ import java.util.concurrent.Executors;
  */
 final class MicrometerTelemetry
     implements OpenTelemetry, MeterProvider, MeterBuilder, Meter, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MicrometerTelemetry.class);
   private static final Duration GAUGE_INTERVAL = Duration.ofSeconds(5);
 
   private final MeterRegistry registry;
-  private final List<Periodic> callbacks = new CopyOnWriteArrayList<>();
+  private final List<BackgroundLoop> callbacks = new CopyOnWriteArrayList<>();
 
   MicrometerTelemetry(MeterRegistry registry) {
     this.registry = registry;
@@ -92,8 +96,20 @@ final class MicrometerTelemetry
   @Override
   public BatchCallback batchCallback(
       Runnable callback, ObservableMeasurement first, ObservableMeasurement... others) {
-    Periodic updates =
-        new Periodic("quorate-gauges", Duration.ZERO, GAUGE_INTERVAL, Executors.callable(callback));
+    BackgroundLoop updates =
+        new BackgroundLoop(
+            "quorate-gauges",
+            GAUGE_INTERVAL,
+            () -> {
+              callback.run();
+              return GAUGE_INTERVAL;
+            },
+            (failure, isFirst) -> {
+              if (isFirst) {
+                LOG.warn("background task failed task=quorate-gauges cause={}", failure.toString());
+              }
+            });
+    Scheduler.system().start(updates, Duration.ZERO);
     callbacks.add(updates);
     return new BatchCallback() {
       @Override
@@ -105,6 +121,6 @@ final class MicrometerTelemetry
 
   @Override
   public void close() {
-    callbacks.forEach(Periodic::close);
+    callbacks.forEach(BackgroundLoop::close);
   }
 }

@@ -1,11 +1,10 @@
 package io.quorate.core.tx.log.jdbc;
 
+import io.quorate.core.internal.concurrent.BackgroundLoop;
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.tx.log.LogUnavailableException;
 import java.time.Duration;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntUnaryOperator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * not before three times as long as it took, so that a backlog is worked off beside the appends. A
  * turn that fails, by a statement timeout for example, is repeated with half the batch size.
  */
-final class Purger implements Runnable {
+final class Purger {
   private static final Logger LOG = LoggerFactory.getLogger(Purger.class);
 
   /** How many transactions one turn forgets. */
@@ -24,15 +23,14 @@ final class Purger implements Runnable {
   /** After so many full turns in a row, a reduced batch size is doubled. */
   private static final int GROW_AFTER = 16;
 
+  private static final Duration CLOSE_WAIT = Duration.ofMinutes(1);
   private static final long PAUSE_LEAST_NANOS = Duration.ofMillis(10).toNanos();
 
   private final String shard;
   private final long everyNanos;
   private final IntUnaryOperator forget;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition closed = lock.newCondition();
-  private @Nullable Thread thread;
-  private boolean closing;
+  private final Scheduler scheduler = Scheduler.system();
+  private final BackgroundLoop loop;
   private boolean failing;
   private int batchSize = TURN_MAX;
   private int fullTurns;
@@ -44,59 +42,26 @@ final class Purger implements Runnable {
     this.shard = config.shard();
     this.everyNanos = config.purgeEvery().toNanos();
     this.forget = forget;
+    this.loop =
+        new BackgroundLoop(
+            "quorate-jdbc-purge-" + shard,
+            config.purgeEvery(),
+            () -> Duration.ofNanos(turn()),
+            (failure, isFirst) ->
+                LOG.error("purge of ended transactions failed: shard={}", config.shard(), failure));
   }
 
   /** Starts the thread, unless {@code purgeEvery} is 0. */
   void start() {
     if (everyNanos > 0) {
-      thread = Thread.ofVirtual().name("quorate-jdbc-purge-" + shard).start(this);
+      scheduler.start(loop, Duration.ofNanos(everyNanos));
     }
   }
 
   /** Ends the thread after the turn that is under way. */
   void close() {
-    lock.lock();
-    try {
-      closing = true;
-      closed.signalAll();
-    } finally {
-      lock.unlock();
-    }
-    boolean interrupted = false;
-    while (thread != null && thread.isAlive()) {
-      try {
-        thread.join();
-      } catch (InterruptedException keptForLater) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  @Override
-  public void run() {
-    long pauseNanos = everyNanos;
-    while (pause(pauseNanos)) {
-      pauseNanos = turn();
-    }
-  }
-
-  /** False when there is to be no other turn. */
-  private boolean pause(long nanos) {
-    lock.lock();
-    try {
-      long left = nanos;
-      while (!closing && left > 0) {
-        left = closed.awaitNanos(left);
-      }
-      return !closing;
-    } catch (InterruptedException nobodyInterruptsThis) {
-      return false;
-    } finally {
-      lock.unlock();
-    }
+    loop.close();
+    scheduler.awaitStopped(loop, CLOSE_WAIT);
   }
 
   private void report(LogUnavailableException away) {
@@ -125,9 +90,6 @@ final class Purger implements Runnable {
         return everyNanos;
       }
       batchSize /= 2;
-    } catch (RuntimeException broken) {
-      LOG.error("purge of ended transactions failed: shard={}", shard, broken);
-      return everyNanos;
     }
     long tookNanos = Database.nanos() - startNanos;
     return Math.min(everyNanos, Math.max(PAUSE_LEAST_NANOS, 3 * tookNanos));
