@@ -121,8 +121,8 @@ public final class HeldSweeper implements AutoCloseable {
       for (JdbcBackend participant : participants) {
         try {
           released += sweep(participant);
-        } catch (Exception away) {
-          // Its database or the coordinator is unavailable: the next sweep retries.
+        } catch (Throwable away) {
+          // Its database is unavailable: the next sweep retries.
           LOGGER.warn(
               "sweep failed participant={} cause={}", participant.participant(), away.toString());
           if (away instanceof InterruptedException) {
@@ -139,12 +139,30 @@ public final class HeldSweeper implements AutoCloseable {
 
   private int sweep(JdbcBackend participant) throws Exception {
     int released = 0;
+    boolean hasFailed = false;
     List<HeldBranch> page = page(participant, null);
     while (!page.isEmpty()) {
       for (HeldBranch row : page) {
         HeldPayload held = HeldPayload.decode(row.result()).orElse(null);
         if (held != null && held.participant().equals(participant.participant())) {
-          released += judge(participant, row, held) ? 1 : 0;
+          try {
+            released += judge(participant, row, held) ? 1 : 0;
+          } catch (Throwable failed) {
+            if (failed instanceof InterruptedException
+                || Thread.currentThread().isInterrupted()
+                || loop.isClosed()) {
+              throw failed;
+            }
+            // The row stays for a later sweep or release, and must not block the rows after it.
+            if (!hasFailed) {
+              LOGGER.warn(
+                  "sweep failed participant={} tx={} cause={}",
+                  participant.participant(),
+                  row.tx(),
+                  failed.toString());
+            }
+            hasFailed = true;
+          }
         }
       }
       page = page.size() < PAGE ? List.of() : page(participant, page.getLast());

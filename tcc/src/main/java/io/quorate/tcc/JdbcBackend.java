@@ -149,7 +149,7 @@ final class JdbcBackend implements Backend {
       answer = code.run(ref, input, null, null);
     } catch (Refusal refusal) {
       return refusedElsewhere(ref, refusal, isSame(row, attempt));
-    } catch (RuntimeException failed) {
+    } catch (Throwable failed) {
       Verdict.Unknown verdict = Verdict.Unknown.of(failed);
       if (!verdict.isNotSent()) {
         throw failed;
@@ -172,7 +172,7 @@ final class JdbcBackend implements Backend {
   private void undoLate(BranchRef ref, byte[] input, byte[] answer) throws Exception {
     try {
       byte[] unused = code.run(cancelOf(ref), input, answer, null);
-    } catch (Exception stranded) {
+    } catch (Throwable stranded) {
       LOGGER.error("late reservation not undone: undo it by hand ref={}", ref, stranded);
       throw stranded;
     }

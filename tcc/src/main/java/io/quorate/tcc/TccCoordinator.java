@@ -325,16 +325,16 @@ public final class TccCoordinator implements AutoCloseable {
     } catch (Refusal refusal) {
       giveUp(id, refusal.reason());
       return;
-    } catch (Exception failed) {
+    } catch (Error broken) {
+      giveUp(id, broken.toString());
+      throw broken;
+    } catch (Throwable failed) {
       LOGGER.warn("transaction cancelled: its code failed tx={}", id, failed);
       if (failed instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
       giveUp(id, failed.toString());
       return;
-    } catch (Error broken) {
-      giveUp(id, broken.toString());
-      throw broken;
     }
     ignoring(() -> runtime.get().request(id, new Ask.Close(TccResults.returned(value)).encode()));
   }

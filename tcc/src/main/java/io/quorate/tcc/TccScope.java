@@ -89,7 +89,7 @@ public final class TccScope {
     interaction.take(path);
     try {
       return work.run(new TccScope(interaction, path + BranchPlan.SCOPE_SEPARATOR));
-    } catch (Exception | Error failed) {
+    } catch (Throwable failed) {
       interaction.letGo(path, failed);
       throw failed;
     }

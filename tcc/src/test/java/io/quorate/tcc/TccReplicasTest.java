@@ -1,5 +1,6 @@
 package io.quorate.tcc;
 
+import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.Outcome;
@@ -49,10 +50,8 @@ final class TccReplicasTest {
     log.close();
   }
 
-  @ParameterizedTest
-  @CsvSource({"TRY, false", "CONFIRM, true"})
-  void a_survivor_confirms_what_was_decided_and_cancels_the_rest(Phase stuck, boolean isConfirmed)
-      throws Exception {
+  /** Closes the first replica during a call of this phase. */
+  private void stopFirstAt(Phase stuck) throws InterruptedException {
     CountDownLatch reached = new CountDownLatch(1);
     hotel.fails(
         call -> {
@@ -71,6 +70,32 @@ final class TccReplicasTest {
     reached.await();
 
     first.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"hotel", "renamed"})
+  void an_unreadable_transaction_waits_for_a_replica_that_can_read_it(String name)
+      throws Exception {
+    second.close();
+    stopFirstAt(Phase.CONFIRM);
+    var changed =
+        Participant.named(name, Move.class, Move.class).local(Answering.with(move -> move));
+
+    try (var unable = TccCoordinator.share(log, CONFIG, changed)) {
+      await().until(() -> !unable.operator().setAside(null, 1).isEmpty());
+      assertThat(unable.ask(ID).fate()).isEqualTo(Inquiry.Fate.UNFINISHED);
+      try (var able = TccCoordinator.share(log, CONFIG, hotel.participant())) {
+        assertThat(able.run(ID, LONG, hotel.with("room"))).isInstanceOf(Outcome.Done.class);
+      }
+    }
+    assertThat(hotel.confirmed()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"TRY, false", "CONFIRM, true"})
+  void a_survivor_confirms_what_was_decided_and_cancels_the_rest(Phase stuck, boolean isConfirmed)
+      throws Exception {
+    stopFirstAt(stuck);
 
     assertThat(second.run(ID, LONG, hotel.with("room")))
         .isInstanceOf(isConfirmed ? Outcome.Done.class : Outcome.Undone.class);

@@ -148,14 +148,14 @@ public final class Barrier {
     Savepoint before = connection.setSavepoint();
     try {
       return decide(connection, ref, encode, decode, work, /* isAlone= */ false);
-    } catch (SQLException | RuntimeException | Error e) {
+    } catch (Throwable e) {
       try {
         connection.rollback(before);
-      } catch (SQLException lost) {
+      } catch (Throwable lost) {
         // The database has rolled all of it back, or the connection is gone. What the work did
         // after that must not stay behind for the caller to commit.
-        e.addSuppressed(lost);
         rollBack(connection, e);
+        e.addSuppressed(lost);
       }
       throw e;
     }
@@ -218,7 +218,7 @@ public final class Barrier {
         connection.setAutoCommit(false);
         SqlWork<byte[]> bound = SpringBinding.around(dataSource, work);
         return commit(connection, ref, decideAlone(connection, ref, bound));
-      } catch (SQLException | RuntimeException | Error e) {
+      } catch (Throwable e) {
         rollBack(connection, e);
         if (e instanceof SQLException failure) {
           SqlFailures.evictIfReadOnly(connection, failure);
@@ -481,6 +481,13 @@ public final class Barrier {
       connection.rollback();
     } catch (SQLException lost) {
       cause.addSuppressed(lost);
+    } catch (Throwable broken) {
+      // The transaction may still be open, and restoring autocommit would commit it.
+      try (connection) {
+        SqlFailures.evict(connection);
+      } catch (SQLException lost) {
+        cause.addSuppressed(lost);
+      }
     }
   }
 

@@ -119,7 +119,7 @@ public final class BarrierGc {
         int deleted = delete(connection, mark, limit);
         connection.commit();
         return deleted;
-      } catch (SQLException | RuntimeException | Error e) {
+      } catch (Throwable e) {
         connection.rollback();
         throw e;
       } finally {

@@ -48,7 +48,7 @@ record SpringBinding(Constructor<?> holder, Method isRollbackOnly, Method bind, 
     try {
       int unused = dataSource.hashCode();
       return true;
-    } catch (RuntimeException unsupported) {
+    } catch (Throwable unsupported) {
       return false;
     }
   }

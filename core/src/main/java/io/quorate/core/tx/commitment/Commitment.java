@@ -410,7 +410,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
     try {
       return CurrentCall.run(
           call.ref(), () -> participants.perform(call.ref(), branch.plan(), branch.result()));
-    } catch (Exception thrown) {
+    } catch (Throwable thrown) {
       if (thrown instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }

@@ -144,6 +144,13 @@ final class Hand {
     return take(new Input.Reply(requireNonNull(out.remove(branch), branch), verdict, now));
   }
 
+  /** Delivers a reply three times: twice before the backoff has passed, and once after it. */
+  Hand replyRepeatedly(String branch, Verdict verdict, Duration backoff) {
+    Call call = requireNonNull(out.get(branch), branch);
+    reply(branch, verdict).take(new Input.Reply(call, verdict, now)).pass(backoff);
+    return take(new Input.Reply(call, verdict, now));
+  }
+
   Hand ask(Ask ask) {
     return take(new Input.Request(ask.encode(), now));
   }

@@ -3,6 +3,7 @@ package io.quorate.core.tx.commitment;
 import static io.quorate.core.tx.commitment.Hand.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.Resolution;
 import java.time.Duration;
@@ -83,5 +84,17 @@ class RepeatedWithoutAttemptTest {
     Hand tx = Hand.held("a").restartRepeatedly().reply("a", NOT_SENT);
 
     assertThat(tx.pass(BACKOFF_MAX).restart().calls()).containsExactly("CONFIRM a");
+  }
+
+  @Test
+  void a_duplicate_unknown_reply_uses_up_no_attempt() {
+    Hand tx = Hand.closed("a").replyRepeatedly("a", Hand.LOST, BACKOFF_MAX);
+    assertThat(tx.calls()).containsExactly("TRY a");
+
+    tx.reply("a", OK)
+        .replyRepeatedly("a", Hand.LOST, BACKOFF_MAX)
+        .replyRepeatedly("a", Hand.LOST, BACKOFF_MAX);
+
+    assertThat(tx.reply("a", OK).told()).singleElement().isInstanceOf(Outcome.Done.class);
   }
 }

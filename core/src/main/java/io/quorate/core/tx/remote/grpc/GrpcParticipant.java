@@ -72,7 +72,7 @@ public final class GrpcParticipant<S extends AbstractStub<S>> {
           stub.withInterceptors(TxGrpc.attach(ref, trace))
               .withDeadlineAfter(nanos, TimeUnit.NANOSECONDS);
       return new Verdict.Ok(call.apply(attached));
-    } catch (RuntimeException failure) {
+    } catch (Throwable failure) {
       return TxGrpc.verdictOf(failure);
     }
   }

@@ -89,7 +89,7 @@ public final class HttpParticipant implements AutoCloseable {
     CompletableFuture<HttpResponse<byte[]>> answer;
     try {
       answer = client.sendAsync(request(ref, body), BoundedBody.of(config.responseBytesMax()));
-    } catch (RuntimeException notSent) {
+    } catch (Throwable notSent) {
       return new Verdict.Unknown("not sent: " + ForeignText.reason(notSent));
     }
     // Not the client's own timeout: before JDK 26 that one ends with the headers.

@@ -101,7 +101,7 @@ record InquiryHandler(
     Optional<? extends Outcome<?>> outcome;
     try {
       outcome = outcomes.apply(id);
-    } catch (RuntimeException failed) {
+    } catch (Throwable failed) {
       LOG.warn("inquiry.failed tx={}", id, failed);
       problem(exchange, 503, "cannot tell now: ask again");
       return;
