@@ -2,7 +2,6 @@ package io.quorate.twopc;
 
 import io.quorate.core.tx.Verdict;
 import java.sql.SQLException;
-import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /** The home of an XA resource whose connection stays with the application, which closes it. */
@@ -33,7 +32,7 @@ record ApplicationResource(XAResource resource, Branches branches) implements Xa
   public Verdict finish(BranchId id, boolean commit, int attempt) {
     try {
       return XaAnswers.finish(resource, id, commit, attempt);
-    } catch (XAException | RuntimeException broken) {
+    } catch (Throwable broken) {
       return branches.finishAnywhere(id, commit, attempt);
     }
   }

@@ -10,7 +10,6 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.commitment.BranchPlan;
 import io.quorate.core.tx.commitment.Opening;
-import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.runtime.CallScope;
@@ -163,7 +162,7 @@ final class Ending {
       if (refusal == null) {
         writers = writers(tx.parts());
       }
-    } catch (SQLException | RuntimeException spoilt) {
+    } catch (Throwable spoilt) {
       refusal = String.valueOf(spoilt.getMessage());
     }
     if (!tx.endChecks()) {
@@ -278,8 +277,11 @@ final class Ending {
                 + ": the application has committed or rolled back a part by itself; check its rows,"
                 + " all else was rolled back");
       }
-      if (part.perform(Phase.CANCEL, 1) instanceof Verdict.Conflict(String fact)) {
+      Verdict verdict = part.perform(Phase.CANCEL, 1);
+      if (verdict instanceof Verdict.Conflict(String fact)) {
         facts.add(part.name() + ": " + fact);
+      } else if (verdict instanceof Verdict.Unknown) {
+        part.branch().leave(); // Nothing else would close its connection.
       }
     }
     return facts.isEmpty() ? ended(tx, new Outcome.Undone<>(tx.id(), why)) : hazard(tx, facts);
@@ -289,7 +291,7 @@ final class Ending {
     EnlistedConnection pinned = branch.enlistedConnection();
     try {
       return pinned != null && branch.isWorking() && pinned.guard().wasEnded(true);
-    } catch (SQLException connectionLost) {
+    } catch (Throwable connectionLost) {
       return false;
     }
   }
@@ -465,7 +467,7 @@ final class Ending {
     Outcome<byte[]> known;
     try {
       known = runtime.outcome(tx.id()).orElse(null);
-    } catch (LogUnavailableException | IllegalStateException away) {
+    } catch (Throwable away) {
       known = null;
     }
     if (known instanceof Outcome.Done<byte[]> || known instanceof Outcome.Undone<byte[]>) {

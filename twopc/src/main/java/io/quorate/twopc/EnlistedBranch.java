@@ -63,7 +63,7 @@ final class EnlistedBranch {
         finished.countDown();
       }
       return verdict;
-    } catch (RuntimeException broken) {
+    } catch (Throwable broken) {
       return new Verdict.Unknown(broken.toString());
     } finally {
       busy.set(false);
@@ -121,7 +121,7 @@ final class EnlistedBranch {
   Verdict commitDirectly() {
     try {
       return branch.commitDirectly();
-    } catch (RuntimeException broken) {
+    } catch (Throwable broken) {
       return new Verdict.Unknown(broken.toString());
     }
   }

@@ -81,7 +81,7 @@ final class EnlistedConnection implements InvocationHandler {
       boolean autoCommit = connection.getAutoCommit();
       connection.setAutoCommit(false);
       return new EnlistedConnection(connection, autoCommit, SqlDialect.POSTGRESQL, null);
-    } catch (SQLException | RuntimeException failed) {
+    } catch (Throwable failed) {
       connection.close();
       throw failed;
     }
@@ -122,7 +122,7 @@ final class EnlistedConnection implements InvocationHandler {
         session.noteCall("setNetworkTimeout");
         connection.setNetworkTimeout(Runnable::run, (int) silence.toMillis());
       }
-    } catch (SQLException | RuntimeException closedOrUnsupported) {
+    } catch (Throwable closedOrUnsupported) {
       // The next statement tells which.
     }
   }
@@ -162,7 +162,7 @@ final class EnlistedConnection implements InvocationHandler {
       } else {
         discard();
       }
-    } catch (SQLException broken) {
+    } catch (Throwable broken) {
       discard();
     }
   }
@@ -182,7 +182,7 @@ final class EnlistedConnection implements InvocationHandler {
       try (connection) {
         SqlFailures.evict(connection);
       }
-    } catch (SQLException | RuntimeException gone) {
+    } catch (Throwable gone) {
       // It cannot be worse than closed.
       over = true;
     }

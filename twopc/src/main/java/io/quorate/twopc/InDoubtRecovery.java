@@ -103,7 +103,7 @@ final class InDoubtRecovery {
         if (silent.remove(participant.name())) {
           LOGGER.info("participant available again participant={}", participant);
         }
-      } catch (SQLException | RuntimeException away) {
+      } catch (Throwable away) {
         if (silent.add(participant.name()) && runtime.active().isPresent()) {
           LOGGER.warn(
               "participant unavailable participant={} cause={}", participant, away.toString());

@@ -8,13 +8,9 @@ import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
-import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.JoinableLog;
-import io.quorate.core.tx.log.LogUnavailableException;
-import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.TransactionProtocol;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -103,10 +99,7 @@ final class LastResourceCommit {
     try {
       at = log.now();
       log.append(branch.own(), epoch, protocol.enlist(tx.id(), held.opening().encode(), at));
-    } catch (FencedException
-        | SequenceConflictException
-        | SQLException
-        | RuntimeException refused) {
+    } catch (Throwable refused) {
       return completedFuture(completion.undo(tx, String.valueOf(refused.getMessage())));
     }
     Verdict said = mine.commitDirectly();
@@ -149,7 +142,7 @@ final class LastResourceCommit {
       return log.read(tx).isEmpty()
           ? new Verdict.No("its commit did not take effect")
           : Branch.NOTHING;
-    } catch (LogUnavailableException away) {
+    } catch (Throwable away) {
       return new Verdict.Unknown(away.toString());
     }
   }

@@ -152,7 +152,7 @@ final class PostgresBranch implements Branch {
       pinned.session().beforeCommit();
       own().commit();
       free();
-    } catch (SQLException nothingIsLost) {
+    } catch (Throwable nothingIsLost) {
       rollBackHere();
     }
   }
@@ -213,8 +213,8 @@ final class PostgresBranch implements Branch {
       pinned.session().beforeCommit();
       stage = Stage.ASKED;
       return sendPrepare();
-    } catch (SQLException failed) {
-      if (Statements.isNoAnswer(failed)) {
+    } catch (Throwable failed) {
+      if (!(failed instanceof SQLException reported) || Statements.isNoAnswer(reported)) {
         lose(Stage.LOST);
         return new Verdict.Unknown(failed.toString());
       }
@@ -292,7 +292,7 @@ final class PostgresBranch implements Branch {
       pinned.session().beforeRollback();
       pinned.connection().rollback();
       free();
-    } catch (SQLException gone) {
+    } catch (Throwable gone) {
       lose(Stage.OVER);
     }
   }
@@ -304,7 +304,7 @@ final class PostgresBranch implements Branch {
         pinned.giveBack();
         stage = Stage.LOST;
         return verdict;
-      } catch (SQLException gone) {
+      } catch (Throwable gone) {
         lose(Stage.LOST);
       }
     }
@@ -319,7 +319,7 @@ final class PostgresBranch implements Branch {
         return NOTHING;
       }
       pinned.session().beforeCommit();
-    } catch (SQLException beforeTheCommit) {
+    } catch (Throwable beforeTheCommit) {
       rollBackHere();
       return new Verdict.No(String.valueOf(beforeTheCommit.getMessage()));
     }
@@ -327,8 +327,8 @@ final class PostgresBranch implements Branch {
       pinned.connection().commit();
       free();
       return NOTHING;
-    } catch (SQLException failed) {
-      if (isRefusal(failed)) {
+    } catch (Throwable failed) {
+      if (failed instanceof SQLException reported && isRefusal(reported)) {
         rollBackHere();
         return new Verdict.No(String.valueOf(failed.getMessage()));
       }

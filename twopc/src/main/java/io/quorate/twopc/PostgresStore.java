@@ -95,7 +95,7 @@ final class PostgresStore implements ResourceManager {
   public Verdict finish(BranchId id, boolean commit, byte[] held, int attempt) {
     try {
       return alone(connection -> finish(connection, id, commit, XactId.decode(held)));
-    } catch (SQLException away) {
+    } catch (Throwable away) {
       return new Verdict.Unknown(away.toString());
     }
   }
@@ -185,7 +185,7 @@ final class PostgresStore implements ResourceManager {
     XactId xact = XactId.decode(evidence);
     try {
       return alone(connection -> prove(connection, id, xact));
-    } catch (SQLException failed) {
+    } catch (Throwable failed) {
       return new Verdict.Unknown(failed.toString());
     }
   }
@@ -232,7 +232,7 @@ final class PostgresStore implements ResourceManager {
             // A server that never got the COMMIT would wait for it, with all locks.
             return hangUp(connection, HANG_UP + " and state = 'idle in transaction'", xact, fate);
           });
-    } catch (SQLException failed) {
+    } catch (Throwable failed) {
       return new Verdict.Unknown(failed.toString());
     }
   }

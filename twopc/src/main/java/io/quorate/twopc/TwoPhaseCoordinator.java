@@ -212,7 +212,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
         value = requireNonNull(work.run(tx), "work returned null");
       } catch (Refusal refusal) {
         return withoutValue(tx.completion().rollback(tx, refusal.reason()));
-      } catch (Exception failed) {
+      } catch (Throwable failed) {
         if (tx.completion().rollback(tx, failed.toString())
             instanceof Outcome.Hazard<TxId> hazard) {
           LOGGER.warn("transaction failed after a part had ended tx={}", tx.id(), failed);

@@ -19,6 +19,18 @@ final class XaAnswers {
     return verdict instanceof Verdict.Unknown(String cause) && cause.startsWith(STILL_PREPARED);
   }
 
+  /**
+   * Treats anything but an XA error as a failure of the resource, which leaves the result unknown.
+   */
+  static XAException asXaError(Throwable thrown) {
+    if (thrown instanceof XAException reported) {
+      return reported;
+    }
+    XAException failure = new XAException(thrown.toString());
+    failure.errorCode = XAException.XAER_RMFAIL;
+    return failure;
+  }
+
   /** The branch was rolled back by the resource: XA_RB... */
   static boolean isRolledBack(XAException failed) {
     return failed.errorCode >= XAException.XA_RBBASE && failed.errorCode <= XAException.XA_RBEND;
@@ -74,7 +86,7 @@ final class XaAnswers {
   private static Verdict forget(XAResource resource, Xid xid) {
     try {
       resource.forget(xid);
-    } catch (XAException kept) {
+    } catch (Throwable kept) {
       // The resource keeps the branch for longer than necessary: nothing depends on that.
       return Branch.NOTHING;
     }

@@ -159,6 +159,8 @@ final class XaBranch implements Branch {
       refusal = XaAnswers.text(failed);
     } catch (SQLException failed) {
       refusal = String.valueOf(failed.getMessage());
+    } catch (Throwable failed) {
+      refusal = failed.toString();
     }
     Verdict unused = rollback(1);
     return new Verdict.No(refusal);
@@ -189,7 +191,8 @@ final class XaBranch implements Branch {
       }
       prepared = true;
       return HELD;
-    } catch (XAException failed) {
+    } catch (Throwable thrown) {
+      XAException failed = XaAnswers.asXaError(thrown);
       if (XaAnswers.isRolledBack(failed)) {
         return ended(new Verdict.No(XaAnswers.text(failed)));
       }
@@ -216,13 +219,13 @@ final class XaBranch implements Branch {
     if (pinned != null && !prepared) {
       try {
         pinned.session().beforeRollback();
-      } catch (SQLException notCleaned) {
+      } catch (Throwable notCleaned) {
         pinned.session().spoil();
       }
     }
     try {
       end(XAResource.TMFAIL);
-    } catch (XAException marked) {
+    } catch (Throwable marked) {
       // It is to be rolled back anyway.
       associated = false;
     }
@@ -243,7 +246,8 @@ final class XaBranch implements Branch {
         resource.rollback(xid);
       }
       return ended(NOTHING);
-    } catch (XAException failed) {
+    } catch (Throwable thrown) {
+      XAException failed = XaAnswers.asXaError(thrown);
       Verdict heuristic = XaAnswers.heuristic(resource, xid, commit, failed);
       if (heuristic != null) {
         return ended(heuristic);
@@ -276,7 +280,7 @@ final class XaBranch implements Branch {
   private boolean isListed() throws SQLException {
     try {
       return XaAnswers.holds(resource, id);
-    } catch (XAException | RuntimeException broken) {
+    } catch (Throwable broken) {
       return home.holds(id);
     }
   }
@@ -304,7 +308,8 @@ final class XaBranch implements Branch {
     try {
       resource.commit(xid, true);
       return ended(NOTHING);
-    } catch (XAException failed) {
+    } catch (Throwable thrown) {
+      XAException failed = XaAnswers.asXaError(thrown);
       Verdict heuristic = XaAnswers.heuristic(resource, xid, true, failed);
       if (heuristic != null) {
         return ended(heuristic);

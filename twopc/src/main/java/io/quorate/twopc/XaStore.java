@@ -51,7 +51,7 @@ final class XaStore implements ResourceManager {
   private static boolean works(XAConnection connection) {
     try (Connection handle = connection.getConnection()) {
       return handle.isValid(VALID_SECONDS_MAX);
-    } catch (SQLException broken) {
+    } catch (Throwable broken) {
       return false;
     }
   }
@@ -68,7 +68,7 @@ final class XaStore implements ResourceManager {
   private static void discard(XAConnection connection) {
     try {
       connection.close();
-    } catch (SQLException gone) {
+    } catch (Throwable gone) {
       // Closed or broken, it is not used again.
       return;
     }
@@ -81,7 +81,7 @@ final class XaStore implements ResourceManager {
       Connection handle = physical.getConnection();
       handle.setAutoCommit(true);
       return EnlistedConnection.outside(handle, used -> reuse(physical, used));
-    } catch (SQLException | RuntimeException failed) {
+    } catch (Throwable failed) {
       discard(physical);
       throw failed;
     }
@@ -96,7 +96,7 @@ final class XaStore implements ResourceManager {
         handle.setAutoCommit(true);
       }
       isClean = !handle.isClosed() && used.session().restore();
-    } catch (SQLException | RuntimeException broken) {
+    } catch (Throwable broken) {
       isClean = false;
     }
     if (isClean) {
@@ -119,7 +119,7 @@ final class XaStore implements ResourceManager {
     } catch (XAException refused) {
       discard(physical);
       throw new SQLException("branch not begun: " + XaAnswers.text(refused), refused);
-    } catch (SQLException | RuntimeException failed) {
+    } catch (Throwable failed) {
       discard(physical);
       throw failed;
     }
@@ -162,7 +162,7 @@ final class XaStore implements ResourceManager {
         if (handle.getMetaData().getDatabaseProductName().equals("H2")) {
           return;
         }
-      } catch (SQLException broken) {
+      } catch (Throwable broken) {
         // Closing it loses nothing more.
         discard(physical);
         return;
@@ -177,7 +177,7 @@ final class XaStore implements ResourceManager {
         if (!isFree && !handle.isValid(VALID_SECONDS_MAX)) {
           discard(physical);
         }
-      } catch (SQLException broken) {
+      } catch (Throwable broken) {
         discard(physical);
       }
       return XaStore.this.finish(id, commit, new byte[0], attempt);
@@ -201,7 +201,7 @@ final class XaStore implements ResourceManager {
     } catch (XAException failed) {
       discard(physical);
       throw new SQLException(XaAnswers.text(failed), failed);
-    } catch (SQLException | RuntimeException failed) {
+    } catch (Throwable failed) {
       discard(physical);
       throw failed;
     }
@@ -211,7 +211,7 @@ final class XaStore implements ResourceManager {
   public Verdict finish(BranchId id, boolean commit, byte[] held, int attempt) {
     try {
       return ask(resource -> XaAnswers.finish(resource, id, commit, attempt));
-    } catch (SQLException away) {
+    } catch (Throwable away) {
       return new Verdict.Unknown(String.valueOf(away.getMessage()));
     }
   }

@@ -1,12 +1,14 @@
 package io.quorate.twopc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.testsupport.Thrown;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Resources that an application enlists by itself, and all they can answer. */
@@ -186,5 +189,42 @@ class EnlistedTest {
   void a_branch_that_is_still_listed_was_not_rolled_back() throws Exception {
     two.fails("commit", XAException.XA_RBROLLBACK);
     assertThat(commit(one, two)).isInstanceOf(Outcome.Done.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Thrown.class)
+  void anything_thrown_before_the_decision_rolls_all_back(Thrown kind) throws Exception {
+    for (String call : List.of("end", "prepare")) {
+      assertThat(commit(one.throwsAt("rollback", kind), two.throwsAt(call, kind)))
+          .isInstanceOf(Outcome.Undone.class);
+      assertThat(one.prepared).isEmpty();
+      assertThat(two.asked).endsWith("rollback");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Thrown.class)
+  void anything_thrown_after_the_decision_repeats_only_that_commit(Thrown kind) throws Exception {
+    assertThat(commit(one, two.throwsAt("commit", kind))).isInstanceOf(Outcome.Done.class);
+    assertThat(one.asked).containsExactly("start", "end", "prepare", "commit");
+    assertThat(two.prepared).isEmpty();
+
+    one.fails("commit one phase", XAException.XA_HEURCOM).throwsAt("forget", kind);
+    assertThat(commit(one)).isInstanceOf(Outcome.Done.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Thrown.class)
+  void anything_thrown_by_the_work_is_rethrown_after_the_rollback(Thrown kind) {
+    assertThatThrownBy(
+            () ->
+                coordinator.run(
+                    tx -> {
+                      tx.enlist(one);
+                      throw kind.raise();
+                    }))
+        .hasMessage("injected");
+
+    assertThat(one.asked).containsExactly("start", "end", "rollback");
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.twopc;
 
+import io.quorate.testsupport.Thrown;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +15,7 @@ final class Scripted implements XAResource {
   final List<String> asked = new ArrayList<>();
   final List<Xid> prepared = new ArrayList<>();
   private final Map<String, Integer> errors = new HashMap<>();
+  private final Map<String, Thrown> failures = new HashMap<>();
   private int vote = XA_OK;
   private Runnable onPrepare = () -> {};
 
@@ -26,6 +28,12 @@ final class Scripted implements XAResource {
   /** Answers a question with an error code, once. */
   Scripted fails(String question, int code) {
     errors.put(question, code);
+    return this;
+  }
+
+  /** Throws something other than an XA error from a call, once. */
+  Scripted throwsAt(String question, Thrown kind) {
+    failures.put(question, kind);
     return this;
   }
 
@@ -46,6 +54,10 @@ final class Scripted implements XAResource {
       throw new XAException(XAException.XAER_RMFAIL);
     }
     asked.add(question);
+    Thrown kind = failures.remove(question);
+    if (kind != null) {
+      throw kind.raise();
+    }
     Integer code = errors.remove(question);
     if (code != null) {
       throw new XAException(code);

@@ -173,4 +173,25 @@ class TwoPhaseReplicasTest {
     assertThat(Sql.number(storage, "select held from tx_head"))
         .isEqualTo(Sql.number(storage, "select min(number) from tx_member"));
   }
+
+  @Test
+  void a_decision_waits_for_a_replica_that_has_all_its_participants() throws Exception {
+    TwoPhaseCoordinator first = replica();
+    var transfer = transferUntil("commit prepared", first);
+    var log = opened.add(JdbcTransactionLog.open(JdbcLogConfig.builder(storage).build()));
+    var partial = opened.add(TwoPhaseCoordinator.share(log, CONFIG, banks.nanos::get, banks.atB));
+    first.close();
+
+    await().until(() -> !partial.operator().setAside(null, 1).isEmpty());
+    sweep(partial);
+    assertThat(partial.inDoubt().branches())
+        .extracting(InDoubt.Prepared::fate)
+        .containsExactly(InDoubt.Fate.UNDER_WAY);
+
+    TwoPhaseCoordinator complete = replica();
+    await().until(() -> complete.operator().unfinished(1).isEmpty());
+    assertMoved(30);
+    resumed.complete(null);
+    assertThat(transfer.get()).isNotInstanceOf(Outcome.Undone.class);
+  }
 }
