@@ -223,7 +223,7 @@ class InteractiveTest {
             Codec.longs(),
             tx -> {
               long price = tx.reserve(flights.participant(), "LIS");
-              clock = InstantSource.fixed(start.plus(timeout));
+              clock = InstantSource.fixed(log.now().plus(timeout));
               cancelled.await();
               assertThatThrownBy(() -> tx.reserve(hotels.participant(), "Avenida"))
                   .isInstanceOf(Refusal.class);
