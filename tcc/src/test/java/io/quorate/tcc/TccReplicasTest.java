@@ -11,10 +11,15 @@ import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
 import io.quorate.core.tx.remote.Inquiry;
+import io.quorate.core.tx.runtime.CoordinatorState;
 import io.quorate.core.tx.runtime.RuntimeConfig;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,9 +40,9 @@ final class TccReplicasTest {
                   .withCloseWait(Duration.ZERO));
 
   private final Desk hotel = Desk.named("hotel", 80);
+  private final DataSource storage = PostgresBanks.open("log").dataSource();
   private final JdbcTransactionLog log =
-      JdbcTransactionLog.open(
-          JdbcLogConfig.builder(PostgresBanks.open("log").dataSource()).createTables(true).build());
+      JdbcTransactionLog.open(JdbcLogConfig.builder(storage).createTables(true).build());
   private final TccCoordinator first = TccCoordinator.share(log, CONFIG, hotel.participant());
   private final TccCoordinator second = TccCoordinator.share(log, CONFIG, hotel.participant());
 
@@ -136,5 +141,29 @@ final class TccReplicasTest {
     }
 
     assertThat(log.read(ID).getFirst().force()).isEqualTo(LogRecord.Force.FORCED);
+  }
+
+  @Test
+  void tokens_keep_growing_after_the_log_went_back_in_time() throws Exception {
+    long highest = second.epoch().number();
+    try (Connection connection = storage.getConnection();
+        var statement = connection.createStatement()) {
+      statement.execute("update tx_epoch set number = number - 1");
+    }
+    await()
+        .until(
+            () ->
+                first.epoch().number() > highest
+                    && first.state().status() == CoordinatorState.Status.RUNNING);
+    List<Long> tokens = new CopyOnWriteArrayList<>();
+    hotel.fails(
+        call -> {
+          tokens.add(call.branch().epoch().number());
+          return null;
+        });
+
+    assertThat(first.run(ID, LONG, hotel.with("room"))).isInstanceOf(Outcome.Done.class);
+
+    assertThat(tokens).hasSize(2).allMatch(token -> token > highest);
   }
 }

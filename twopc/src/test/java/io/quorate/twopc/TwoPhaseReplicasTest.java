@@ -4,6 +4,7 @@ import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
 import io.quorate.core.tx.machine.Resolution;
@@ -193,5 +194,28 @@ class TwoPhaseReplicasTest {
     assertMoved(30);
     resumed.complete(null);
     assertThat(transfer.get()).isNotInstanceOf(Outcome.Undone.class);
+  }
+
+  @Test
+  void no_id_is_reused_after_the_log_went_back_in_time() throws Exception {
+    TwoPhaseCoordinator replica = replica();
+    TxId before = replica.run(tx -> banks.work(tx, 10)).id();
+    await().until(() -> replica.operator().unfinished(1).isEmpty());
+    long member = Sql.number(storage, "select number from tx_member");
+
+    // The join is lost, so the counter would issue the same member number again.
+    Sql.execute(
+        storage, "update tx_epoch set number = " + (member - 1) + "; delete from tx_member");
+    await()
+        .until(
+            () ->
+                Sql.number(storage, "select count(*) from tx_member") == 1
+                    && replica.state().status() == CoordinatorState.Status.RUNNING);
+    Outcome<String> after = replica.run(tx -> banks.work(tx, 5));
+
+    assertThat(after).isInstanceOf(Outcome.Done.class);
+    assertThat(after.id()).isNotEqualTo(before);
+    assertThat(Sql.number(storage, "select number from tx_member")).isGreaterThan(member);
+    assertMoved(15);
   }
 }
