@@ -45,6 +45,7 @@
     <module>spring/starter</module>
     <module>testing/raft-sim</module>
     <module>testing/etcd-sim</module>
+    <module>testing/saga-sim</module>
     <module>testing/registry-soak</module>
     <module>testing/saga-soak</module>
     <module>testing/testkit-tests</module>
@@ -1272,6 +1273,7 @@
                 <excludeArtifact>quorate-test-summary</excludeArtifact>
                 <excludeArtifact>quorate-compatibility</excludeArtifact>
                 <excludeArtifact>quorate-etcd-sim</excludeArtifact>
+                <excludeArtifact>quorate-saga-sim</excludeArtifact>
                 <excludeArtifact>quorate-registry-soak</excludeArtifact>
                 <excludeArtifact>quorate-saga-soak</excludeArtifact>
                 <excludeArtifact>quorate-testkit-tests</excludeArtifact>

@@ -42,6 +42,7 @@ final class House {
           Map.entry("registrysoak", Set.of("core", "etcd", "etcdsim", "registry", "harness")),
           Map.entry("resilience", Set.of("core")),
           Map.entry("saga", Set.of("core")),
+          Map.entry("sagasim", Set.of("core", "saga", "testkit")),
           Map.entry("sagasoak", Set.of("core", "saga", "twopc", "raftsim", "harness")),
           Map.entry(
               "spring",
@@ -116,6 +117,7 @@ final class House {
                   "com.nimbusds.",
                   "org.snakeyaml.")),
           Map.entry("io.quorate.saga", JDK_AND_FACADES),
+          Map.entry("io.quorate.sagasim", JDK_AND_FACADES),
           Map.entry(
               "io.quorate.spring",
               union(

@@ -2,252 +2,39 @@ package io.quorate.testkit.log;
 
 import static io.quorate.testkit.log.TestRecords.begin;
 import static io.quorate.testkit.log.TestRecords.due;
-import static io.quorate.testkit.log.TestRecords.step;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.internal.tx.Membership;
-import io.quorate.core.internal.tx.Membership.Candidate;
-import io.quorate.core.internal.tx.Membership.Claim;
-import io.quorate.core.internal.tx.Membership.Filter;
-import io.quorate.core.internal.tx.Membership.Held;
-import io.quorate.core.internal.tx.Membership.Peer;
-import io.quorate.core.tx.Epoch;
-import io.quorate.core.tx.TxId;
-import io.quorate.core.tx.log.EpochHeldException;
-import io.quorate.core.tx.log.FencedException;
-import io.quorate.core.tx.log.LogRecord;
-import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
-import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.harness.Postgres;
 import java.sql.Connection;
-import java.time.Duration;
-import java.util.List;
-import java.util.Set;
+import java.sql.SQLException;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** The fencing rules for equal replicas, one statement at a time on PostgreSQL. */
-@Timeout(300)
-final class MembershipTest {
-  private static final Duration LEASE = Duration.ofMinutes(5);
-  private static final Filter ALL = new Filter(100, List.of(), List.of());
-  private static final TxId ID = new TxId("order/1");
-
+/** The rules for equal replicas, one statement at a time on PostgreSQL. */
+final class MembershipTest extends SharedLogContract<JdbcTransactionLog> {
   private final String shard = PostgresServer.uniqueName("group_");
   private final DataSource source = PostgresServer.dataSource("members");
-  private final JdbcTransactionLog log =
-      JdbcTransactionLog.open(
-          JdbcLogConfig.builder(source).shard(shard).createTables(true).build());
-  private final Membership first = join();
-  private final Membership second = join();
 
-  MembershipTest() throws Exception {}
-
-  private Membership join() throws EpochHeldException {
-    return log.joinGroup("orders", LEASE).orElseThrow();
+  @Override
+  JdbcTransactionLog open() {
+    return JdbcTransactionLog.open(
+        JdbcLogConfig.builder(source).shard(shard).createTables(true).build());
   }
 
-  @AfterEach
-  void close() {
-    log.close();
+  @Override
+  Connection beginLocal() throws SQLException {
+    Connection local = source.getConnection();
+    local.setAutoCommit(false);
+    return local;
   }
 
-  private void removeFirst() throws Exception {
-    assertThat(second.remove(second.poll(ALL).peers().getFirst())).isTrue();
-  }
-
-  private Epoch acquireAfterOutage() throws Exception {
+  @Override
+  void expireLease() throws Exception {
     Postgres.shared().execute("update tx_epoch set expires = 0 where shard = '" + shard + "'");
-    return log.acquire("standby", LEASE);
-  }
-
-  private static Claim claim(Membership member) throws Exception {
-    return member.claim(member.poll(ALL).due()).getFirst();
-  }
-
-  private static void release(Membership member, Epoch token) {
-    member.release(List.of(new Held(ID, token.number(), true)));
-  }
-
-  /** Appends with and without semantic locks take different paths. */
-  private void assertRejected(Class<?> type, Epoch epoch, LogRecord plain) {
-    var locking =
-        new LogRecord(
-            plain.tx(), plain.seq(), plain.kind(), plain.force(), null, Set.of("a"), plain.body());
-    assertThatThrownBy(() -> log.append(epoch, List.of(plain))).isInstanceOf(type);
-    assertThatThrownBy(() -> log.append(epoch, List.of(locking))).isInstanceOf(type);
-  }
-
-  private void assertFenced(Membership member, List<Candidate> seen) throws Exception {
-    TxId next = new TxId("order/2");
-    assertRejected(FencedException.class, member.epoch(), step(ID, 1));
-    assertRejected(FencedException.class, member.epoch(), begin(next));
-    assertThatThrownBy(() -> log.renew(member.epoch())).isInstanceOf(FencedException.class);
-    assertThatThrownBy(() -> member.poll(ALL)).isInstanceOf(FencedException.class);
-    assertThat(seen).hasSize(1);
-    assertThat(member.claim(seen)).isEmpty();
-    try (Connection local = source.getConnection()) {
-      local.setAutoCommit(false);
-      assertThatThrownBy(() -> log.append(local, member.epoch(), due(begin(next), log.now())))
-          .isInstanceOf(FencedException.class);
-    }
-  }
-
-  private List<Candidate> beginOneAndSeeAnother() throws Exception {
-    log.append(first.epoch(), List.of(begin(ID)));
-    log.submit(due(begin(new TxId("enlisted")), log.now()));
-    return first.poll(ALL).due();
-  }
-
-  @Test
-  void a_removed_member_cannot_append_decide_renew_or_claim() throws Exception {
-    List<Candidate> seen = beginOneAndSeeAnother();
-    assertThat(second.isFenced(first.epoch().number())).isFalse();
-
-    removeFirst();
-
-    assertFenced(first, seen);
-    assertThat(second.isFenced(first.epoch().number())).isTrue();
-  }
-
-  @Test
-  void a_single_coordinator_that_acquires_the_log_fences_all_members_for_good() throws Exception {
-    List<Candidate> seen = beginOneAndSeeAnother();
-
-    Epoch single = acquireAfterOutage();
-
-    assertFenced(first, seen);
-    assertThat(second.isFenced(single.number())).isFalse();
-    assertThat(log.due(single, 10)).hasSize(2);
-    assertThatThrownBy(this::join).isInstanceOf(EpochHeldException.class);
-    log.release(single);
-    assertThat(join().poll(ALL).peers()).isEmpty();
-    assertFenced(first, seen);
-  }
-
-  @Test
-  void a_member_that_has_renewed_since_it_was_seen_is_not_removed() throws Exception {
-    Peer seen = second.poll(ALL).peers().getFirst();
-    log.renew(first.epoch());
-
-    assertThat(second.remove(seen)).isFalse();
-  }
-
-  @Test
-  void a_member_is_not_removed_while_its_decision_can_still_commit() throws Exception {
-    try (Connection local = source.getConnection()) {
-      local.setAutoCommit(false);
-      log.append(local, first.epoch(), due(begin(ID), log.now()));
-
-      assertThat(second.remove(second.poll(ALL).peers().getFirst())).isFalse();
-      local.commit();
-    }
-    assertThat(second.poll(ALL).due()).isEmpty();
-    log.append(first.epoch(), List.of(step(ID, 1)));
-  }
-
-  @Test
-  void of_two_members_that_saw_a_transaction_only_one_claims_it() throws Exception {
-    log.submit(due(begin(ID), log.now()));
-    List<Candidate> stale = second.poll(ALL).due();
-
-    Claim won = claim(first);
-
-    assertThat(won.history()).hasSize(1);
-    assertThat(second.claim(stale)).isEmpty();
-    assertThat(second.poll(ALL).due()).isEmpty();
-    assertThat(second.newestEpoch().number()).isEqualTo(won.epoch().number());
-    assertRejected(SequenceConflictException.class, second.newestEpoch(), step(ID, 1));
-  }
-
-  @Test
-  void the_token_grows_with_each_claim_and_an_earlier_one_is_rejected() throws Exception {
-    log.append(second.epoch(), List.of(begin(ID)));
-    release(second, second.epoch());
-    Claim older = claim(first);
-    release(first, older.epoch());
-    Claim back = claim(second);
-
-    assertThat(older.epoch()).isGreaterThan(second.epoch()).isLessThan(back.epoch());
-    assertThat(back.afterCrash()).isFalse();
-    assertRejected(SequenceConflictException.class, second.epoch(), step(ID, 1));
-    release(second, second.epoch());
-    log.append(back.epoch(), List.of(step(ID, 1)));
-  }
-
-  @Test
-  void a_transaction_is_suspect_after_two_owners_stopped_without_progress() throws Exception {
-    log.append(first.epoch(), List.of(begin(ID)));
-    removeFirst();
-
-    assertThat(claim(second)).returns(true, Claim::afterCrash).returns(false, Claim::isSuspect);
-    log.release(second.epoch());
-    assertThat(claim(join()).isSuspect()).isTrue();
-  }
-
-  @Test
-  void a_release_is_no_longer_trusted_after_a_single_coordinator_held_the_log() throws Exception {
-    log.append(first.epoch(), List.of(begin(ID)));
-    release(first, first.epoch());
-
-    log.release(acquireAfterOutage());
-
-    assertThat(claim(join()).afterCrash()).isTrue();
-  }
-
-  @Test
-  void the_last_member_that_leaves_frees_the_log() throws Exception {
-    log.submit(due(begin(ID), log.now()));
-    Epoch token = claim(first).epoch();
-
-    log.release(first.epoch());
-    assertThatThrownBy(() -> log.acquire("orders", LEASE)).isInstanceOf(EpochHeldException.class);
-    log.release(second.epoch());
-
-    assertRejected(FencedException.class, token, step(ID, 1));
-    assertThat(log.acquire("orders", LEASE)).isGreaterThan(token);
-  }
-
-  @Test
-  void a_request_reaches_only_the_owner_and_its_response_only_the_sender() throws Exception {
-    log.append(first.epoch(), List.of(begin(ID)));
-    second.send(7, ID, new byte[] {1});
-    assertThat(second.poll(ALL).requests()).isEmpty();
-
-    first.respond(first.poll(ALL).requests().getFirst().id(), new byte[] {2});
-
-    assertThat(first.poll(ALL).requests()).isEmpty();
-    assertThat(first.poll(ALL).responses()).isEmpty();
-    assertThat(second.poll(ALL).responses().get(7L)).containsExactly(2);
-    second.delete(List.of(7L));
-    assertThat(second.poll(ALL).responses()).isEmpty();
-  }
-
-  @Test
-  void a_poll_leaves_out_unknown_definitions_and_skipped_transactions() throws Exception {
-    ProtocolId protocol = new ProtocolId("saga", "order", 2);
-    log.submit(
-        new LogRecord(
-            ID,
-            0,
-            LogRecord.Kind.BEGIN,
-            LogRecord.Force.FORCED,
-            log.now(),
-            Set.of(),
-            protocol.encode()));
-    List<ProtocolId> older = List.of(new ProtocolId("saga", "order", 1));
-
-    assertThat(first.poll(new Filter(1, older, List.of())).due())
-        .extracting(Candidate::protocol)
-        .containsExactly(protocol);
-    assertThat(first.poll(new Filter(1, List.of(protocol), List.of())).due()).isEmpty();
-    assertThat(first.poll(new Filter(1, List.of(), List.of(ID))).due()).isEmpty();
   }
 
   @Test
