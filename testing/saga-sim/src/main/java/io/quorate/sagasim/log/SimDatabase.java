@@ -34,7 +34,7 @@ public final class SimDatabase {
   final List<LocalTransaction> uncommitted = new ArrayList<>();
   Tables tables = new Tables();
 
-  private final Consumer<List<LogRecord>> onCommit;
+  private final Consumer<TxId> onCommit;
   private @Nullable Tables standby;
   private int failovers;
   private long identities;
@@ -44,9 +44,9 @@ public final class SimDatabase {
    * Creates an empty database.
    *
    * @param clock never goes backwards
-   * @param onCommit receives the whole history of a transaction whenever it has grown
+   * @param onCommit receives the ID of a transaction whenever its history has grown
    */
-  public SimDatabase(InstantSource clock, Consumer<List<LogRecord>> onCommit) {
+  public SimDatabase(InstantSource clock, Consumer<TxId> onCommit) {
     this.clock = clock;
     this.onCommit = onCommit;
   }
@@ -107,7 +107,7 @@ public final class SimDatabase {
 
   void append(long owner, long token, List<LogRecord> records, Instant now) {
     tables.append(owner, token, records, now);
-    onCommit.accept(read(records.getFirst().tx()));
+    onCommit.accept(records.getFirst().tx());
   }
 
   /** Returns whether an open local transaction has locked the row with this key. */
@@ -127,7 +127,7 @@ public final class SimDatabase {
   void repair(RewindDetector.Reading highest) {
     if (!RewindDetector.isRepaired(tables.counter, highest)) {
       tables.counter = Math.max(tables.counter, highest.counter()) + RewindDetector.TOKEN_GAP;
-      tables.release();
+      tables.removeAllMembers();
       isRewound = false;
     }
   }

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** A member of the group of replicas on a {@link SimLog}. */
 final class SimMembership implements Membership {
@@ -174,7 +175,7 @@ final class SimMembership implements Membership {
 
   @Override
   public void release(Collection<Held> transactions) {
-    session.update(
+    updateAsMember(
         "release",
         tables -> {
           for (Held held : transactions) {
@@ -213,19 +214,16 @@ final class SimMembership implements Membership {
 
   @Override
   public void send(long id, TxId tx, byte[] request) {
-    session.update(
+    updateAsMember(
         "send",
-        tables -> {
-          if (isCurrent(tables)) {
+        tables ->
             tables.inbox.putIfAbsent(
-                new MessageId(number, id), new Tables.InboxRow(tx, request, null));
-          }
-        });
+                new MessageId(number, id), new Tables.InboxRow(tx, request, null)));
   }
 
   @Override
   public void respond(MessageId id, byte[] response) {
-    session.update(
+    updateAsMember(
         "respond",
         tables ->
             tables.inbox.computeIfPresent(
@@ -238,7 +236,18 @@ final class SimMembership implements Membership {
 
   @Override
   public void delete(Collection<Long> ids) {
-    session.update(
+    updateAsMember(
         "delete", tables -> ids.forEach(id -> tables.inbox.remove(new MessageId(number, id))));
+  }
+
+  /** Has no effect for a former member, whose number may belong to another by now. */
+  private void updateAsMember(String statement, Consumer<Tables> update) {
+    session.update(
+        statement,
+        tables -> {
+          if (isCurrent(tables)) {
+            update.accept(tables);
+          }
+        });
   }
 }

@@ -16,7 +16,7 @@ final class SagaSimHome implements LogHome {
   private final AtomicLong nanos = new AtomicLong();
   private final List<SimLog> logs = new CopyOnWriteArrayList<>();
   final SimDatabase database =
-      new SimDatabase(() -> SimWorld.ORIGIN.plusNanos(nanos.get()), history -> {});
+      new SimDatabase(() -> SimWorld.ORIGIN.plusNanos(nanos.get()), tx -> {});
 
   @Override
   public SimLog open() {

@@ -331,6 +331,23 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
     assertThat(second.poll(ALL).requests()).isEmpty();
   }
 
+  @Test
+  void a_removed_member_cannot_release_send_or_respond() throws Exception {
+    log.append(first.epoch(), List.of(begin(ID)));
+    second.send(7, ID, new byte[] {1});
+    var request = first.poll(ALL).requests().getFirst();
+    removeFirst();
+
+    first.respond(request.id(), new byte[] {2});
+    first.send(8, ID, new byte[] {3});
+    release(first, first.epoch());
+
+    assertThat(second.poll(ALL).requests())
+        .extracting(Membership.Message::id)
+        .containsExactly(request.id());
+    assertThat(claim(second).afterCrash()).isTrue();
+  }
+
   private byte[] put(String slot, byte[] body) {
     return signals.putIfAbsent(ID, slot, body, Duration.ZERO);
   }

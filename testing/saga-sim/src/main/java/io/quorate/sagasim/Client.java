@@ -1,0 +1,166 @@
+package io.quorate.sagasim;
+
+import io.quorate.core.internal.tx.console.Timeline;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogFullException;
+import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.machine.RequestRefusedException;
+import io.quorate.core.tx.machine.Standing;
+import io.quorate.core.tx.runtime.ReusedIdException;
+import io.quorate.saga.SagaCoordinator;
+import io.quorate.saga.SagaDefinition;
+import io.quorate.saga.Step;
+import io.quorate.sagasim.log.SimDatabase;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Starts one saga, signals it and perhaps cancels it. It repeats requests with unknown results. */
+final class Client {
+  private final EventLoop events;
+  private final Cluster cluster;
+  private final SimDatabase database;
+  private final SagaChecker checker;
+  private final TxId tx;
+  private final Map<String, Payload> values = new HashMap<>();
+
+  Client(EventLoop events, Cluster cluster, SimDatabase database, SagaChecker checker) {
+    this.events = events;
+    this.cluster = cluster;
+    this.database = database;
+    this.checker = checker;
+    tx = checker.tx;
+  }
+
+  void schedule() {
+    cluster.request(
+        events.millis(0, events.random.chance(0.4) ? 8_000 : Scenario.FAULTY_MILLIS), this::start);
+  }
+
+  private boolean start(Replica replica) {
+    SagaDefinition<Payload> saga = replica.release.definitions.getFirst();
+    Payload order = new Payload(replica.release.version, checker.items);
+    SagaCoordinator coordinator = replica.coordinator();
+    events.note(replica.process.name, "order", tx + " " + order);
+    try {
+      if (events.random.chance(0.3)) {
+        transact(replica, true, local -> coordinator.startWithin(saga, tx, order, local));
+      } else {
+        coordinator.start(saga, tx, order);
+      }
+    } catch (ReusedIdException startedByAnotherRelease) {
+      events.note(replica.process.name, "exists", tx.value());
+    } catch (LogFullException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+    replica.process.requireAlive();
+    checker.onStarted();
+    if (replica.release.scenario.hasWaits()) {
+      scheduleSignals("approval", 12_000);
+      scheduleSignals("delivery", 22_000);
+      scheduleSignals("feedback", 26_000);
+    }
+    if (events.random.chance(0.2)) {
+      cluster.request(events.millis(0, events.random.pick(List.of(1_000, 15_000))), this::cancel);
+    }
+    cluster.request(events.millis(0, 30_000), this::query);
+    return true;
+  }
+
+  /** Schedules no signal, one, or two whose different values compete for the step. */
+  private void scheduleSignals(String step, int withinMillis) {
+    int count = events.random.chance(0.05) ? 0 : events.random.between(1, 2);
+    for (int i = 0; i < count; i++) {
+      String id = step + "-" + i;
+      cluster.request(events.millis(0, withinMillis), replica -> signal(replica, step, id));
+    }
+  }
+
+  private boolean signal(Replica replica, String base, String id) {
+    int version = replica.release.version;
+    boolean isFirstAttempt = !values.containsKey(id);
+    Payload value =
+        values.computeIfAbsent(id, text -> new Payload(events.random.between(1, version), text));
+    if (value.format() > version || (base.equals("feedback") && version == 1)) {
+      return isFirstAttempt; // This release lacks the code that sends it.
+    }
+    Step<Payload, Payload> step = replica.release.signalStep(base);
+    SagaChecker.Signal signal = checker.newSignal(base, value);
+    boolean isLocal = events.random.chance(0.5);
+    boolean commits = !isLocal || !isFirstAttempt || events.random.chance(0.9);
+    String name = replica.process.name;
+    events.note(name, isLocal ? "signal-tx" : "signal", tx + " " + step.name() + " " + value);
+    String refusal = commits ? "" : "rolled back";
+    try {
+      if (isLocal) {
+        transact(
+            replica, commits, local -> replica.coordinator().signalWithin(tx, step, value, local));
+      } else {
+        replica.coordinator().signal(tx, step, value);
+      }
+    } catch (RequestRefusedException refused) {
+      refusal = refused.getMessage();
+    } catch (IllegalArgumentException unknownId) {
+      return isLost(unknownId);
+    }
+    replica.process.requireAlive();
+    boolean isAccepted = "".equals(refusal);
+    events.note(
+        name,
+        isAccepted ? Occurrence.SIGNAL_ACCEPTED : Occurrence.SIGNAL_REFUSED,
+        tx + " " + value + " " + refusal);
+    checker.onSignalResult(signal, isAccepted);
+    return true;
+  }
+
+  private boolean cancel(Replica replica) {
+    events.note(replica.process.name, "cancel", tx.value());
+    try {
+      Standing standing = replica.process.join(replica.coordinator().cancel(tx, "by the customer"));
+      if (standing.direction() == Outcome.Direction.BACKWARD) {
+        checker.onReported(Timeline.State.UNDONE);
+      }
+      return true;
+    } catch (IllegalArgumentException unknownId) {
+      return isLost(unknownId);
+    }
+  }
+
+  private boolean query(Replica replica) {
+    Outcome<?> outcome = replica.coordinator().outcome(tx).orElse(null);
+    if (outcome instanceof Outcome.Done) {
+      checker.onReported(Timeline.State.DONE);
+    } else if (outcome instanceof Outcome.Undone) {
+      checker.onReported(Timeline.State.UNDONE);
+    }
+    return true;
+  }
+
+  /** Only a failover excuses a coordinator that does not find a saga. */
+  private boolean isLost(IllegalArgumentException unknownId) {
+    if (!checker.hasLostRecords()) {
+      throw unknownId;
+    }
+    return true;
+  }
+
+  /** Runs a local transaction that stays open for a while, so that it races with timeouts. */
+  private void transact(Replica replica, boolean commits, Consumer<Connection> work) {
+    try (Connection local = database.begin()) {
+      work.accept(local);
+      replica.process.waitUntil(
+          () -> false, events.millis(1, events.random.chance(0.1) ? 1_500 : 30));
+      if (commits) {
+        replica.onRequest("commit");
+        local.commit();
+        replica.onResponse("commit");
+      }
+    } catch (SQLException aborted) {
+      throw new LogUnavailableException("the local transaction failed", aborted);
+    }
+  }
+}

@@ -1,0 +1,15 @@
+package io.quorate.sagasim;
+
+/** The guarantees that every run checks; see {@code docs/reference/saga-simulator.md}. */
+enum Invariant {
+  ACCEPTED_SIGNAL,
+  REFUSED_SIGNAL,
+  AT_MOST_ONCE,
+  ATOMICITY,
+  STABLE_OUTCOME,
+  NO_EARLY_TIMER,
+  DUPLICATE_REPLY,
+  FENCING_TOKEN,
+  TERMINATION,
+  NO_EXCEPTION
+}

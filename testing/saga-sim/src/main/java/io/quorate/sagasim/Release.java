@@ -1,0 +1,175 @@
+package io.quorate.sagasim;
+
+import io.quorate.core.retry.Retry;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.codec.Codec;
+import io.quorate.saga.Migration;
+import io.quorate.saga.SagaBuilder;
+import io.quorate.saga.SagaDefinition;
+import io.quorate.saga.Step;
+import io.quorate.saga.StepContext;
+import io.quorate.saga.Steps;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One build of the application, with its versions of the order saga:
+ *
+ * <pre>
+ *   items (a list) → charge (a request) and coupon → approval (a signal) → cooling (a timer)
+ *     → ship (the pivot) → delivery (a signal) → invoice → feedback (an optional signal)
+ * </pre>
+ *
+ * <p>Version 2 adds the feedback and version 3 retires the coupon. Both convert the input, and
+ * rename items, charge and approval, whose names end in the version.
+ */
+final class Release {
+  /** How a release continues the sagas of earlier versions. */
+  enum Strategy {
+    MIGRATE_ALL,
+    MIGRATE_PREVIOUS,
+    /** Also registers the previous version, which migrates the one before it. */
+    KEEP_PREVIOUS
+  }
+
+  static final int NEWEST = 3;
+  static final Duration COOLING = Duration.ofSeconds(3);
+  static final Duration REPLY_TIMEOUT = Duration.ofSeconds(4);
+  private static final Payload NO_FEEDBACK = new Payload(1, "none");
+
+  private static final List<String> RENAMED = List.of("items", "charge", "approval");
+  private static final Retry RETRY =
+      Retry.exponential(Duration.ofMillis(200), Duration.ofSeconds(2)).attempts(5);
+
+  final int version;
+
+  /** The registered definitions, newest first. */
+  final List<SagaDefinition<Payload>> definitions = new ArrayList<>();
+
+  private final Strategy strategy;
+  final Scenario scenario;
+  private final Participants participants;
+  private final Codec<Payload> codec;
+  private final Steps<Payload> steps = Step.on(Payload.class);
+
+  Release(int version, Strategy strategy, Scenario scenario, Participants participants) {
+    this.version = version;
+    this.strategy = strategy;
+    this.scenario = scenario;
+    this.participants = participants;
+    codec = Payload.codec(version);
+    definitions.add(define(version));
+    if (strategy == Strategy.KEEP_PREVIOUS && version > 1) {
+      definitions.add(define(version - 1));
+    }
+  }
+
+  /** Returns the name of a step without its version. */
+  static String baseName(String step) {
+    int suffix = step.indexOf("-v");
+    return suffix < 0 ? step : step.substring(0, suffix) + step.substring(suffix + 3);
+  }
+
+  private static String name(String base, int version) {
+    return RENAMED.contains(base) ? base + "-v" + version : base;
+  }
+
+  boolean runs(int sagaVersion) {
+    return sagaVersion <= version
+        && (strategy != Strategy.MIGRATE_PREVIOUS || sagaVersion >= version - 1);
+  }
+
+  /** Returns the step to which this release addresses a signal. */
+  Step<Payload, Payload> signalStep(String base) {
+    return awaiting(base, version);
+  }
+
+  private Step<Payload, Payload> awaiting(String base, int of) {
+    return steps.await(name(base, of), codec, scenario.signalTimeout());
+  }
+
+  /** Returns the items of an order, one for each letter of its input. */
+  static List<String> items(Payload order) {
+    return order.text().chars().mapToObj(Character::toString).toList();
+  }
+
+  private Step<Payload, Payload> request(String name) {
+    return steps
+        .request(
+            name,
+            codec,
+            (context, order) -> participants.send(context.branch()),
+            (context, order, done) -> participants.send(context.branch()))
+        .replyTimeout(REPLY_TIMEOUT)
+        .retry(RETRY)
+        .undoRetry(RETRY);
+  }
+
+  private SagaDefinition<Payload> define(int of) {
+    Step<Payload, Payload> charge =
+        scenario.hasWaits()
+            ? request(name("charge", of))
+            : compensatable(steps, name("charge", of));
+    SagaBuilder<Payload> saga =
+        SagaDefinition.named("order", of, Payload.codec(of))
+            .durability(scenario.durability())
+            .deadline(scenario.deadline())
+            .forEach(
+                name("items", of), Release::items, compensatable(Step.on(String.class), "item"));
+    saga = of < 3 ? saga.allOf(charge, compensatable(steps, "coupon")) : saga.then(charge);
+    saga.then(waitOrSkip(awaiting("approval", of)))
+        .then(waitOrSkip(steps.sleep("cooling", COOLING)))
+        .then(steps.pivotCall("ship", codec, this::call).retry(RETRY))
+        .then(waitOrSkip(awaiting("delivery", of)))
+        .then(steps.retriableCall("invoice", codec, this::call).retry(RETRY));
+    if (of >= 2) {
+      saga.then(waitOrSkip(awaiting("feedback", of).orElse(NO_FEEDBACK)));
+    }
+    for (int from = 1; from < of; from++) {
+      if (from == of - 1 || strategy == Strategy.MIGRATE_ALL) {
+        saga.migrate(migration(from, of));
+      }
+    }
+    return saga.build();
+  }
+
+  /** Replaces a wait with a step that does nothing if the scenario allows no waits. */
+  private Step<Payload, ?> waitOrSkip(Step<Payload, ?> wait) {
+    if (scenario.hasWaits()) {
+      return wait;
+    }
+    Step.Work<Payload> nothing = (context, order) -> {};
+    return List.of("delivery", "feedback").contains(wait.name())
+        ? steps.retriable(wait.name(), nothing)
+        : steps.compensatable(wait.name(), nothing, nothing);
+  }
+
+  private Migration<Payload> migration(int from, int to) {
+    Migration<Payload> migration =
+        Migration.<Payload>from(from)
+            .input(Payload.codec(from), Payload.codec(to), order -> new Payload(to, order.text()))
+            .keep("cooling", "ship", "delivery", "invoice");
+    for (String base : RENAMED) {
+      migration = migration.rename(name(base, from), name(base, to));
+    }
+    migration = from == 1 ? migration.add("feedback") : migration.keep("feedback");
+    return to == 3 ? migration.retire(compensatable(steps, "coupon")) : migration.keep("coupon");
+  }
+
+  private <I> Step<I, Payload> compensatable(Steps<I> factory, String name) {
+    return factory
+        .compensatableCall(name, codec, this::call, (context, input, done) -> call(context, input))
+        .retry(RETRY)
+        .undoRetry(RETRY);
+  }
+
+  private Verdict call(StepContext context, Object input) {
+    return participants.call(context.branch(), version);
+  }
+
+  @Override
+  public String toString() {
+    return "release " + version + " (" + EventLoop.label(strategy) + ")";
+  }
+}

@@ -1,0 +1,185 @@
+package io.quorate.sagasim;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.core.internal.concurrent.BackgroundLoop;
+import io.quorate.core.internal.concurrent.Scheduler;
+import io.quorate.core.internal.tx.host.Platform;
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.core.tx.runtime.RuntimePort;
+import io.quorate.saga.SagaCoordinator;
+import io.quorate.saga.SagaDefinition;
+import io.quorate.sagasim.log.DatabaseLink;
+import io.quorate.sagasim.log.SimDatabase;
+import io.quorate.sagasim.log.SimLog;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A process with a production coordinator, and its faulty link to the database. */
+final class Replica implements Platform, DatabaseLink {
+  private static final Duration LAZY_FLUSH = Duration.ofMillis(300);
+
+  final SimProcess process;
+  final Release release;
+
+  private final EventLoop events;
+  private final Scenario scenario;
+  private final SimLog log;
+  private final Consumer<Replica> onStatement;
+  private @Nullable SagaCoordinator coordinator;
+  private @Nullable Runnable armedFault;
+
+  /** When the clock was first checked after its last fault; {@code Instant.MAX} until then. */
+  private Instant clockCorrectedAt = Instant.MIN;
+
+  Replica(
+      String name,
+      Release release,
+      EventLoop events,
+      Scenario scenario,
+      SimDatabase database,
+      Consumer<Replica> onStatement) {
+    this.release = release;
+    this.events = events;
+    this.scenario = scenario;
+    this.onStatement = onStatement;
+    process = new SimProcess(name, events);
+    log = new SimLog(database, process.ticker(), this, new TraceLogger(events, process));
+  }
+
+  void start() {
+    events.note(process.name, "start", release.toString());
+    RuntimeConfig config =
+        RuntimeConfig.defaults()
+            .withOwner(process.name)
+            .withLease(Duration.ofSeconds(2))
+            .withPollInterval(Duration.ofMillis(400))
+            .withCloseWait(Duration.ofSeconds(1))
+            .withPutAsideAfter(scenario.evictAfter());
+    BackgroundLoop.Task flush =
+        () -> {
+          log.flush();
+          return LAZY_FLUSH;
+        };
+    process.start(
+        new BackgroundLoop("writer", LAZY_FLUSH, flush, (failure, isFirst) -> {}), LAZY_FLUSH);
+    try {
+      coordinator =
+          SagaCoordinator.share(
+              log, configure(config), release.definitions.toArray(SagaDefinition<?>[]::new));
+    } catch (LogUnavailableException notJoined) {
+      exit();
+    }
+  }
+
+  /** Returns whether the process can take a request now. It may be draining or fenced. */
+  boolean isResponsive() {
+    return coordinator != null && !process.isDead() && !process.isPaused();
+  }
+
+  SagaCoordinator coordinator() {
+    return requireNonNull(coordinator);
+  }
+
+  /** Shuts down gracefully, which blocks. */
+  void stop() {
+    events.note(process.name, "stop", "");
+    coordinator().close();
+    exit();
+  }
+
+  void crash() {
+    events.note(process.name, Occurrence.CRASH, "");
+    exit();
+  }
+
+  private void exit() {
+    if (!process.isDead()) {
+      process.kill();
+      if (log.crash() > 0) {
+        events.note(process.name, Occurrence.LAZY_RECORDS_LOST, "");
+      }
+    }
+  }
+
+  void pause(Duration length) {
+    events.note(process.name, Occurrence.PAUSE, length.toString());
+    process.pause(length);
+  }
+
+  void suspend(Duration length) {
+    events.note(process.name, Occurrence.CLOCK_BEHIND, length.toString());
+    process.suspend(length);
+    clockCorrectedAt = Instant.MAX;
+  }
+
+  /** Injects a fault just before or after one of the next statements, in the middle of a job. */
+  void arm(Runnable fault) {
+    armedFault = fault;
+  }
+
+  /**
+   * Returns whether the running event may have read the clock between a fault and the next poll.
+   */
+  boolean mayHaveReadStaleClock() {
+    return !clockCorrectedAt.isBefore(events.eventStart());
+  }
+
+  @Override
+  public Scheduler scheduler() {
+    return process;
+  }
+
+  @Override
+  public RuntimePort newPort(Epoch epoch, RuntimeConfig config) {
+    return new SimPort(events, process, config.putAsideAfter());
+  }
+
+  @Override
+  public void onRequest(String statement) {
+    transmit(statement, Occurrence.STATEMENT_LOST);
+    onStatement.accept(this);
+  }
+
+  @Override
+  public void onResponse(String statement) {
+    transmit(statement, Occurrence.RESPONSE_LOST);
+  }
+
+  @Override
+  public void onClockChecked() {
+    if (clockCorrectedAt.equals(Instant.MAX)) {
+      clockCorrectedAt = events.world.now();
+    }
+  }
+
+  private void transmit(String statement, Occurrence loss) {
+    process.requireAlive();
+    if (!events.isStalled()) {
+      // Most statements are polls, but a fault does more harm next to a write.
+      double weight = statement.equals("append") || statement.equals("signal") ? 1 : 0.1;
+      Runnable fault = armedFault;
+      if (fault != null && events.fails(0.3 * weight)) {
+        armedFault = null;
+        fault.run();
+        stall(Duration.ZERO);
+      } else if (events.fails(0.04 * weight)) {
+        events.note(process.name, Occurrence.SLOW_STATEMENT, statement);
+        stall(events.millis(5, 600));
+      }
+    }
+    if (events.fails(scenario.lossRate())) {
+      events.note(process.name, loss, statement);
+      throw new LogUnavailableException("connection lost");
+    }
+  }
+
+  private void stall(Duration length) {
+    events.stall(() -> process.waitUntil(() -> false, length));
+    process.requireAlive();
+  }
+}

@@ -1,0 +1,323 @@
+package io.quorate.sagasim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.core.internal.tx.console.Timeline;
+import io.quorate.core.internal.tx.console.Timeline.State;
+import io.quorate.core.internal.tx.console.TimelineEvent;
+import io.quorate.core.internal.tx.console.TimelineEvent.EventType;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.machine.UnreadableHistoryException;
+import io.quorate.saga.SagaTimeline;
+import io.quorate.sagasim.log.SimDatabase;
+import io.quorate.testkit.sim.SimWorld;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Compares the committed history of one saga with what its client and its participants saw. */
+final class SagaChecker {
+  /** One attempt to send a signal, after this number of failovers that lost records of the saga. */
+  record Signal(String step, Payload value, int losses) {}
+
+  /** Covers several redeliveries, and is far shorter than the longest signal timeout. */
+  private static final Duration DELIVERY_MAX = Duration.ofSeconds(60);
+
+  private static final Timeline EMPTY =
+      new Timeline(0, State.IDLE, "", false, List.of(), List.of());
+
+  final TxId tx;
+  final String items;
+
+  private final EventLoop events;
+  private final Scenario scenario;
+  private final SimDatabase database;
+  private final Map<Signal, Instant> accepted = new LinkedHashMap<>();
+  private final List<Signal> refused = new ArrayList<>();
+  private final Set<State> reported = EnumSet.noneOf(State.class);
+
+  /** The branches whose action has taken effect, and those of them that are not compensated. */
+  private final Set<String> performed = new TreeSet<>();
+
+  private final Set<String> effects = new TreeSet<>();
+  private final Set<String> compensatedSteps = new TreeSet<>();
+
+  private Timeline timeline = EMPTY;
+  private int losses;
+  private boolean hasLostToken;
+
+  SagaChecker(TxId tx, String items, EventLoop events, Scenario scenario, SimDatabase database) {
+    this.tx = tx;
+    this.items = items;
+    this.events = events;
+    this.scenario = scenario;
+    this.database = database;
+  }
+
+  boolean hasLostRecords() {
+    return losses > 0;
+  }
+
+  /** Returns the current version of the saga's definition, or empty if it needs none any more. */
+  Optional<Integer> neededVersion() {
+    return timeline.course() == State.RUNNING || timeline.course() == State.UNDOING
+        ? Optional.of(timeline.version())
+        : Optional.empty();
+  }
+
+  void onStarted() {
+    require(
+        hasLostRecords() || !timeline.events().isEmpty(),
+        Invariant.STABLE_OUTCOME,
+        "its start was acknowledged, but is not in the log");
+  }
+
+  void onReported(State outcome) {
+    reported.add(outcome);
+  }
+
+  Signal newSignal(String step, Payload value) {
+    return new Signal(step, value, losses);
+  }
+
+  void onSignalResult(Signal signal, boolean isAccepted) {
+    if (signal.losses() < losses) {
+      return;
+    }
+    if (isAccepted) {
+      accepted.put(signal, events.world.now());
+    } else {
+      refused.add(signal);
+    }
+    checkSignals();
+  }
+
+  void onEffect(String branch) {
+    require(
+        hasLostRecords() || !baseNames(performed).contains(Release.baseName(branch)),
+        Invariant.AT_MOST_ONCE,
+        branch + " took effect after " + performed);
+    performed.add(branch);
+    effects.add(branch);
+    checkAtomicity();
+  }
+
+  void onCompensation(String branch) {
+    effects.remove(branch);
+    compensatedSteps.add(Release.baseName(branch));
+    checkAtomicity();
+  }
+
+  void onSuperseded(long token, long newest) {
+    require(
+        !database.isOwnedWith(tx, token) || (hasLostToken && database.isRewound()),
+        Invariant.FENCING_TOKEN,
+        "its owner has token " + token + ", but a participant has seen " + newest);
+  }
+
+  void onFailover(SimDatabase.Loss loss) {
+    hasLostToken |= loss.claims().contains(tx);
+    if (loss.records().contains(tx)) {
+      events.note(
+          "database",
+          Occurrence.RECORDS_LOST,
+          tx + " keeps " + database.read(tx).size() + " records");
+      losses++;
+      accepted.clear();
+      refused.clear();
+      readTimeline();
+    }
+  }
+
+  void onCommit(Replica writer) {
+    int known = timeline.events().size();
+    readTimeline();
+    for (int i = known; i < timeline.events().size(); i++) {
+      TimelineEvent event = timeline.events().get(i);
+      List<TimelineEvent> before = timeline.events().subList(0, i);
+      events.note(writer.process.name, "commit", describe(event));
+      Waits.findEarly(event, before, scenario, events, writer)
+          .ifPresent(detail -> require(false, Invariant.NO_EARLY_TIMER, detail));
+      if (event.type() == EventType.FAILED && event.detail().startsWith(Participants.BUSY)) {
+        // A migration restores all attempts, so the same number can be used up again.
+
+        require(
+            before.stream()
+                .noneMatch(
+                    earlier ->
+                        earlier.detail().equals(event.detail())
+                            && earlier.attempt() != event.attempt()),
+            Invariant.DUPLICATE_REPLY,
+            "one reply used up two attempts: " + event.detail());
+      }
+    }
+    checkSignals();
+    checkAtomicity();
+  }
+
+  private void readTimeline() {
+    List<LogRecord> history = database.read(tx);
+    try {
+      timeline = history.isEmpty() ? EMPTY : new SagaTimeline().read(history);
+    } catch (UnreadableHistoryException | RuntimeException unreadable) {
+      require(false, Invariant.NO_EXCEPTION, unreadable.toString());
+    }
+  }
+
+  private String describe(TimelineEvent event) {
+    Instant until = event.until();
+    return Stream.of(
+            tx.value(),
+            event.type().name(),
+            event.step(),
+            event.detail(),
+            new String(event.payload(), UTF_8),
+            until == null
+                ? ""
+                : "until " + Duration.between(SimWorld.ORIGIN, until).toMillis() / 1e3 + "s")
+        .filter(part -> !part.isEmpty())
+        .collect(Collectors.joining(" "));
+  }
+
+  private void checkSignals() {
+    for (Signal signal : refused) {
+      require(
+          !valuesOf(signal.step()).contains(signal.value()),
+          Invariant.REFUSED_SIGNAL,
+          signal.value() + " was refused, but took effect");
+    }
+    for (Signal signal : accepted.keySet()) {
+      List<Payload> values = valuesOf(signal.step());
+      require(
+          values.stream().allMatch(signal.value()::equals),
+          Invariant.ACCEPTED_SIGNAL,
+          signal.value() + " was accepted, but its step has " + values);
+      require(
+          find(EventType.TIMED_OUT, signal.step()).findAny().isEmpty(),
+          Invariant.ACCEPTED_SIGNAL,
+          signal.value() + " was accepted, but its step timed out");
+    }
+  }
+
+  private void checkAtomicity() {
+    if (timeline.course() == State.UNDONE) {
+      Set<String> left = new TreeSet<>(effects);
+      if (hasLostRecords()) {
+        // Only recorded steps can be compensated, and a renamed one only under its present key.
+        left.removeIf(
+            branch ->
+                find(EventType.DONE, Release.baseName(branch)).findAny().isEmpty()
+                    || compensatedSteps.contains(Release.baseName(branch)));
+      }
+      require(left.isEmpty(), Invariant.ATOMICITY, "it is undone, but " + left + " remain");
+    } else if (timeline.course() == State.DONE) {
+      Set<String> present = baseNames(hasLostRecords() ? performed : effects);
+      require(
+          present.containsAll(List.of("charge", "ship", "invoice"))
+              && (timeline.version() == Release.NEWEST || present.contains("coupon"))
+              && present.stream().filter(step -> step.startsWith("items")).count()
+                  == items.length(),
+          Invariant.ATOMICITY,
+          "it is done, but has only the effects " + present);
+    }
+  }
+
+  /** Returns whether the saga has ended or parked, and no accepted signal is still on its way. */
+  boolean isSettled() {
+    return neededVersion().isEmpty()
+        || (database.read(tx).getLast().kind() == LogRecord.Kind.PARK
+            && accepted.keySet().stream().noneMatch(this::isOutstanding));
+  }
+
+  /** Checks that signals arrive while all replicas are healthy and can read them. */
+  void checkDeliveries(Instant healthySince) {
+    Instant overdue = events.world.now().minus(DELIVERY_MAX);
+    if (healthySince.isBefore(overdue)) {
+      accepted.forEach(
+          (signal, at) -> {
+            if (at.isBefore(overdue) && isOutstanding(signal)) {
+              require(
+                  false,
+                  Invariant.ACCEPTED_SIGNAL,
+                  signal.value() + " was accepted, but is not delivered");
+            }
+          });
+    }
+  }
+
+  /** A saga that has turned back, or whose version lacks the step, has no use for a signal. */
+  private boolean isOutstanding(Signal signal) {
+    return timeline.course() == State.RUNNING
+        && timeline.nodes().stream()
+            .filter(node -> Release.baseName(node.name()).equals(signal.step()))
+            .anyMatch(node -> node.state() == State.PARKED || valuesOf(signal.step()).isEmpty());
+  }
+
+  /** Makes the final checks, and counts the outcome. */
+  void finish() {
+    require(
+        isSettled(),
+        Invariant.TERMINATION,
+        "it is still %s at %s, in version %d"
+            .formatted(
+                timeline.state(),
+                timeline.current().map(Timeline.Node::name).orElse("no step"),
+                timeline.version()));
+    State outcome = timeline.course() == State.UNDOING ? State.UNDONE : timeline.course();
+    if (!hasLostRecords()) {
+      require(
+          reported.stream().allMatch(outcome::equals),
+          Invariant.STABLE_OUTCOME,
+          "it is " + outcome + ", but was reported as " + reported);
+      require(timeline.state() != State.CONFLICT, Invariant.ATOMICITY, "it is a hazard");
+    }
+    countIf(timeline.course() == State.DONE, Occurrence.DONE);
+    countIf(timeline.course() == State.UNDONE, Occurrence.UNDONE);
+    countIf(timeline.state() == State.PARKED, Occurrence.PARKED);
+    countIf(timeline.reason().startsWith("cancelled"), Occurrence.CANCELLED);
+    countIf(timeline.reason().startsWith("deadline"), Occurrence.DEADLINE_PASSED);
+    countIf(find(EventType.TIMED_OUT).findAny().isPresent(), Occurrence.TIMED_OUT);
+    countIf(find(EventType.MIGRATED).count() == 1, Occurrence.MIGRATED);
+    countIf(find(EventType.MIGRATED).count() == 2, Occurrence.MIGRATED_TWICE);
+  }
+
+  private void countIf(boolean condition, Occurrence occurrence) {
+    if (condition) {
+      events.count(occurrence);
+    }
+  }
+
+  private List<Payload> valuesOf(String step) {
+    return Stream.concat(find(EventType.SIGNAL, step), find(EventType.DONE, step))
+        .map(event -> Payload.decode(event.payload()))
+        .toList();
+  }
+
+  private Stream<TimelineEvent> find(EventType type) {
+    return timeline.events().stream().filter(event -> event.type() == type);
+  }
+
+  private Stream<TimelineEvent> find(EventType type, String step) {
+    return find(type).filter(event -> Release.baseName(event.step()).equals(step));
+  }
+
+  private static Set<String> baseNames(Set<String> branches) {
+    return branches.stream().map(Release::baseName).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private void require(boolean holds, Invariant invariant, String detail) {
+    if (!holds) {
+      events.violate(invariant, tx.value(), detail);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.quorate.sagasim;
+
+import io.quorate.saga.Durability;
+import io.quorate.testkit.seed.SeededRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The parameters of one seed. Each seed enables only some of the faults, because one kind of fault
+ * can mask the consequences of another.
+ *
+ * @param lossRate the probability of each network fault, for each statement or message
+ * @param signalTimeout may outlast all faults, so that a timeout cannot rescue a discarded signal
+ */
+record Scenario(
+    int replicas,
+    Durability durability,
+    Duration signalTimeout,
+    Duration deadline,
+    Duration evictAfter,
+    double lossRate,
+    List<Occurrence> faults) {
+  /** The virtual time during which sagas start and faults occur. */
+  static final int FAULTY_MILLIS = 40_000;
+
+  /** Returns whether the saga has signals, timers and requests, which need {@code EVERY_STEP}. */
+  boolean hasWaits() {
+    return durability == Durability.EVERY_STEP;
+  }
+
+  static Scenario draw(SeededRandom random) {
+    return new Scenario(
+        random.between(2, 4),
+        random.chance(0.85) ? Durability.EVERY_STEP : Durability.START_DURABLE,
+        Duration.ofSeconds(random.pick(List.of(3, 8, 8, 20, 150))),
+        Duration.ofSeconds(random.pick(List.of(12, 600, 600))),
+        Duration.ofSeconds(random.pick(List.of(1, 1, 10))),
+        random.pick(List.of(0.0, 0.002, 0.01, 0.04)),
+        Stream.of(Occurrence.CRASH, Occurrence.PAUSE, Occurrence.CLOCK_BEHIND, Occurrence.FAILOVER)
+            .filter(fault -> random.chance(0.5))
+            .toList());
+  }
+}

@@ -1,0 +1,144 @@
+package io.quorate.sagasim;
+
+import io.quorate.core.time.Timers;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.machine.Call;
+import io.quorate.core.tx.machine.TransactionProtocol;
+import io.quorate.core.tx.runtime.RuntimePort;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.slf4j.Logger;
+
+/** Runs the jobs, timers and calls of one engine as events of its process. */
+final class SimPort implements RuntimePort {
+  private final EventLoop events;
+  private final SimProcess process;
+  private final Duration evictAfter;
+
+  /** The number of unfinished calls and jobs. */
+  private int inFlight;
+
+  private boolean startsCalls = true;
+  private boolean isClosed;
+
+  SimPort(EventLoop events, SimProcess process, Duration evictAfter) {
+    this.events = events;
+    this.process = process;
+    this.evictAfter = evictAfter;
+  }
+
+  @Override
+  public Mailbox newMailbox(TxId tx) {
+    return new FifoMailbox();
+  }
+
+  @Override
+  public void execute(Context context, Runnable task) {
+    process.execute(task);
+  }
+
+  @Override
+  public Timers.Timer after(Duration delay, Runnable task) {
+    return process.after(
+        delay,
+        () -> {
+          if (!isClosed) {
+            task.run();
+          }
+        });
+  }
+
+  @Override
+  public void sleep(Duration delay) {
+    // Statements fail independently of each other, so a backoff between them would change nothing.
+  }
+
+  @Override
+  public <S> Runnable call(
+      TransactionProtocol<S> protocol, S state, Call call, Context context, ReplyHandler handler) {
+    if (startsCalls) {
+      inFlight++;
+      process.after(
+          events.millis(0, 20),
+          () -> {
+            Verdict verdict = protocol.perform(state, call);
+            process.after(
+                events.millis(1, events.random.chance(0.2) ? 900 : 40),
+                () -> {
+                  handler.accept(verdict, true);
+                  inFlight--;
+                });
+          });
+    }
+    return () -> {}; // An interrupt cannot recall a message.
+  }
+
+  @Override
+  public <S> Verdict callInline(TransactionProtocol<S> protocol, S state, Call call) {
+    throw new UnsupportedOperationException("sagas make no inline calls");
+  }
+
+  @Override
+  public Logger logger(Class<?> source) {
+    return new TraceLogger(events, process);
+  }
+
+  @Override
+  public void quiesce(Duration timeout) {
+    process.after(timeout.dividedBy(2), this::stopCalls);
+    process.waitUntil(() -> inFlight == 0, timeout);
+  }
+
+  @Override
+  public void stopCalls() {
+    startsCalls = false;
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+  }
+
+  private final class FifoMailbox implements Mailbox {
+    /** The running job stays at the head until it has finished. */
+    private final Queue<Runnable> jobs = new ArrayDeque<>();
+
+    @Override
+    public boolean add(Runnable job) {
+      inFlight++;
+      jobs.add(job);
+      return jobs.size() == 1;
+    }
+
+    @Override
+    public void drain() {
+      while (!jobs.isEmpty() && !process.isDead()) {
+        jobs.element().run();
+        jobs.remove();
+        inFlight--;
+      }
+    }
+
+    @Override
+    public void drainAsync(Context context) {
+      process.execute(this::drain);
+    }
+
+    @Override
+    public boolean hasBacklog() {
+      return jobs.size() > 1;
+    }
+
+    @Override
+    public Timers.Timer wakeAfter(Duration delay, Runnable task) {
+      return after(delay, task);
+    }
+
+    @Override
+    public boolean shouldEvictFor(Duration delay) {
+      return delay.compareTo(evictAfter) > 0;
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.quorate.sagasim;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Marker;
+import org.slf4j.event.Level;
+import org.slf4j.helpers.LegacyAbstractLogger;
+import org.slf4j.helpers.MessageFormatter;
+
+/** Writes the warnings and errors of a coordinator to the trace. */
+final class TraceLogger extends LegacyAbstractLogger {
+  private static final long serialVersionUID = 1;
+
+  private final transient EventLoop events;
+  private final transient SimProcess process;
+
+  TraceLogger(EventLoop events, SimProcess process) {
+    this.events = events;
+    this.process = process;
+    name = process.name;
+  }
+
+  @Override
+  protected void handleNormalizedLoggingCall(
+      Level level,
+      @Nullable Marker marker,
+      String pattern,
+      Object @Nullable [] arguments,
+      @Nullable Throwable thrown) {
+    if (!process.isDead()) {
+      events.world.note(
+          name,
+          EventLoop.label(level),
+          0,
+          () ->
+              MessageFormatter.basicArrayFormat(pattern, arguments)
+                  + (thrown == null ? "" : ": " + thrown));
+    }
+  }
+
+  @Override
+  protected String getFullyQualifiedCallerName() {
+    return TraceLogger.class.getName();
+  }
+
+  @Override
+  public boolean isTraceEnabled() {
+    return false;
+  }
+
+  @Override
+  public boolean isDebugEnabled() {
+    return false;
+  }
+
+  @Override
+  public boolean isInfoEnabled() {
+    return false;
+  }
+
+  @Override
+  public boolean isWarnEnabled() {
+    return true;
+  }
+
+  @Override
+  public boolean isErrorEnabled() {
+    return true;
+  }
+}
