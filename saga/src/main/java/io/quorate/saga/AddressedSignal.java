@@ -4,6 +4,7 @@ import io.quorate.core.internal.tx.CurrentVersion;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.log.IndeterminateException;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.Recovery;
@@ -20,9 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param ledger the saga's facts, after the migration that the sender's release would apply
  * @param signal addressed to the step's name in that ledger
  * @param recordedName the step's name in the stored records, which every possible owner knows
+ * @param hasDefinition whether the sender's release can run the saga
  */
 record AddressedSignal(
-    TxId tx, SagaLedger ledger, SagaFact.Signaled signal, String recordedName, Codec<?> codec) {
+    TxId tx,
+    SagaLedger ledger,
+    SagaFact.Signaled signal,
+    String recordedName,
+    Codec<?> codec,
+    boolean hasDefinition) {
   /** The content of a slot that a timeout has filled. */
   static final byte[] CLOSED = {};
 
@@ -45,7 +52,7 @@ record AddressedSignal(
       SagaDefinition<?> reader = readerOf(current, versions);
       if (reader == null) {
         String step = nameIn(history.ledger(), signal.step(), versions);
-        return new AddressedSignal(tx, history.ledger(), signal.to(step), step, senders);
+        return new AddressedSignal(tx, history.ledger(), signal.to(step), step, senders, false);
       }
       SagaState<?> state =
           history.resume(reader, new Recovery(records, Epoch.NONE, signal.at(), false)).state();
@@ -61,7 +68,8 @@ record AddressedSignal(
           state.ledger(),
           signal.to(step),
           isRenamedHere ? former.getLast() : step,
-          shape.has(step) ? shape.step(step).codec() : senders);
+          shape.has(step) ? shape.step(step).codec() : senders,
+          true);
     } catch (UnreadableHistoryException unreadable) {
       throw new IllegalStateException(
           "saga %s cannot be loaded: %s".formatted(tx, unreadable.getMessage()), unreadable);
@@ -114,6 +122,44 @@ record AddressedSignal(
   /** See {@link SagaRequests#isNew}. */
   boolean isNew() {
     return SagaRequests.isNew(tx, ledger, signal, codec);
+  }
+
+  /**
+   * Returns whether the saga has no step with this name. Another release may have been able to
+   * address the step.
+   */
+  boolean isForUnknownStep() {
+    return ledger.outline(signal.step()) == null;
+  }
+
+  /**
+   * Returns whether a signal for an unknown step repeats one that another release has stored, and
+   * must therefore not be refused.
+   *
+   * @throws IndeterminateException if only a release that can run the saga can decide that
+   */
+  boolean repeatsAnyOf(List<byte[]> slots) {
+    List<String> steps = new ArrayList<>();
+    for (byte[] slot : slots) {
+      if (slot.length > 0
+          && SagaRequests.decode(tx, slot).getFirst() instanceof SagaFact.Signaled stored
+          && codec.isSame(stored.value(), signal.value())) {
+        steps.add(stored.step());
+      }
+    }
+    if (steps.contains(signal.step())) {
+      return true;
+    }
+    if (steps.isEmpty() || hasDefinition) {
+      return false;
+    }
+    if (ledger.ended() != null) {
+      return true; // Its version may never be deployed again, and no signal can change it.
+    }
+    throw new IndeterminateException(
+        "saga %s: signal %s may already be stored as one of %s (expected: sent again by a release that can run version %d)"
+            .formatted(tx, signal.step(), steps, ledger.version()),
+        SagaRequests.refused(tx, signal, "no step has this name"));
   }
 
   /** A late sender closes the slot itself, which also finds an earlier copy of its signal. */

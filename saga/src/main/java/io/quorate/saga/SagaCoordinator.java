@@ -339,6 +339,8 @@ public final class SagaCoordinator implements AutoCloseable {
    *     states which
    * @throws IllegalArgumentException if the log does not contain the id
    * @throws LogUnavailableException if the log is unavailable; the signal may have been stored
+   * @throws io.quorate.core.tx.log.IndeterminateException if this release can neither run the saga
+   *     nor find the step, and an equal value is stored for it; repeat the call on another instance
    */
   public <R> void signal(TxId id, Step<?, R> step, @Nullable R value) {
     signals.send(id, signals.create(step.name(), step.codec().encode(value), "", ""), step.codec());

@@ -89,7 +89,9 @@ final class Signals implements SignalPort {
             definitions,
             signal,
             codec);
-    if (!target.isNew()) {
+    boolean isRepeated =
+        needsSlots(target) && target.repeatsAnyOf(requireNonNull(store).contents(tx));
+    if (isRepeated || !target.isNew()) {
       return;
     }
     byte[] offer = target.offer(log.now());
@@ -119,11 +121,19 @@ final class Signals implements SignalPort {
       history = joinable.readWithin(connection, tx);
     }
     AddressedSignal target = AddressedSignal.of(tx, history, definitions, signal, codec);
-    if (target.isNew()) {
+    boolean isRepeated = needsSlots(target) && target.repeatsAnyOf(store.contents(connection, tx));
+    if (!isRepeated && target.isNew()) {
       byte[] unused =
           target.requireWon(
               store.putIfAbsent(connection, tx, target.slot(), target.offer(log.now())));
     }
+  }
+
+  /** The table of slots is optional for a coordinator whose definitions await nothing. */
+  private boolean needsSlots(AddressedSignal target) {
+    return store != null
+        && target.isForUnknownStep()
+        && definitions.stream().anyMatch(saga -> saga.shape().uses(role -> role == StepRole.AWAIT));
   }
 
   /** Waits for a start that this process may still be writing; returns whether the saga exists. */

@@ -9,9 +9,12 @@ import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.log.IndeterminateException;
 import io.quorate.core.tx.log.JoinableLog;
+import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.machine.TxEvent;
 import io.quorate.core.tx.runtime.ReusedIdException;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -185,5 +188,40 @@ class MixedReleasesTest extends LongRunning {
 
       assertThat(sagas.signal(ID, audit, "fine")).isInstanceOf(Outcome.Done.class);
     }
+  }
+
+  @Test
+  void a_repeated_signal_is_not_refused_by_a_release_that_cannot_translate_its_name()
+      throws Exception {
+    start(Setup.H2, v1);
+    sender().signal(ID, approval, "yes");
+    SagaCoordinator newest = standby(v3);
+
+    assertThatThrownBy(() -> newest.signal(ID, review, "yes"))
+        .isInstanceOf(IndeterminateException.class);
+    assertThatThrownBy(() -> newest.signal(ID, review, "no"))
+        .isInstanceOf(RequestRefusedException.class);
+    sender().signal(ID, audit, "fine");
+    assertThat(awaitResult(approval)).contains("yes");
+    newest.signal(ID, review, "yes");
+  }
+
+  @Test
+  void a_repeated_signal_for_an_added_step_is_accepted_by_a_release_without_that_step()
+      throws Exception {
+    var added =
+        migrating(
+            Migration.<String>from(1).keep("approval").add("audit"), List.of(approval, audit));
+    start(Setup.H2, saga(1, approval));
+    standby(added).signal(ID, audit, "fine");
+
+    sender().signal(ID, audit, "fine");
+    try (Connection connection = source().getConnection()) {
+      connection.setAutoCommit(false);
+      sender().signalWithin(ID, audit, "fine", connection);
+    }
+
+    assertThatThrownBy(() -> sender().signal(ID, audit, "poor"))
+        .isInstanceOf(RequestRefusedException.class);
   }
 }

@@ -30,6 +30,12 @@ public interface SignalStore {
   /** Fills a slot within the caller's transaction. The message is due when that commits. */
   byte[] putIfAbsent(Connection connection, TxId tx, String slot, byte[] body) throws SQLException;
 
+  /** Returns the contents of all slots of a transaction, delivered or not, in any order. */
+  List<byte[]> contents(TxId tx);
+
+  /** Returns the same within the caller's transaction. */
+  List<byte[]> contents(Connection connection, TxId tx) throws SQLException;
+
   /** Returns messages that are due, and hides them from all callers for {@code retryAfter}. */
   List<Entry> takeDue(int limit, Duration retryAfter);
 

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An application's database transaction. The rows that it writes are locked until it ends. */
@@ -70,6 +71,13 @@ final class LocalTransaction implements InvocationHandler {
     return slots
         .computeIfAbsent(key, absent -> new Tables.SlotRow(body, body.length > 0, due))
         .body();
+  }
+
+  List<byte[]> slotContents(TxId tx) {
+    return Stream.concat(database.tables.slots.entrySet().stream(), slots.entrySet().stream())
+        .filter(slot -> slot.getKey().tx().equals(tx))
+        .map(slot -> slot.getValue().body())
+        .toList();
   }
 
   void commit() {

@@ -39,6 +39,20 @@ record SimSignals(Session session) implements SignalStore {
   }
 
   @Override
+  public List<byte[]> contents(TxId tx) {
+    return contents(new LocalTransaction(session.database), tx);
+  }
+
+  @Override
+  public List<byte[]> contents(Connection connection, TxId tx) {
+    return contents(LocalTransaction.of(connection), tx);
+  }
+
+  private List<byte[]> contents(LocalTransaction local, TxId tx) {
+    return session.query("read signals", tables -> local.slotContents(tx));
+  }
+
+  @Override
   public List<Entry> takeDue(int limit, Duration retryAfter) {
     Instant now = session.now();
     return session.query(

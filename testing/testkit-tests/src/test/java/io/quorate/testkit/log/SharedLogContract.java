@@ -361,6 +361,7 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
 
     assertThat(put("signalled", new byte[0])).containsExactly(1);
     assertThat(put("closed", new byte[] {2})).isEmpty();
+    assertThat(signals.contents(ID)).containsExactlyInAnyOrder(new byte[] {1}, new byte[0]);
     assertThat(signals.takeDue(10, LEASE)).isEmpty();
   }
 
@@ -398,6 +399,7 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
       log.append(local, due(begin(ID), log.now()));
       signals.putIfAbsent(local, ID, "slot", new byte[] {1});
       assertThat(log.readWithin(local, ID)).hasSize(1);
+      assertThat(signals.contents(local, ID)).hasSize(1);
       local.rollback();
     }
     assertThat(log.read(ID)).isEmpty();

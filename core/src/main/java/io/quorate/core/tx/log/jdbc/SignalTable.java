@@ -126,6 +126,17 @@ final class SignalTable implements SignalStore {
   }
 
   @Override
+  public List<byte[]> contents(TxId tx) {
+    return database.query("signals", connection -> contents(connection, tx));
+  }
+
+  @Override
+  public List<byte[]> contents(Connection connection, TxId tx) throws SQLException {
+    String sql = "select body from " + table + " where shard = ? and tx = ?";
+    return Statements.query(connection, sql, row -> row.getBytes(1), shard, tx.value());
+  }
+
+  @Override
   public List<Entry> takeDue(int limit, Duration retryAfter) {
     BigDecimal now = Columns.seconds(clock.instant());
     BigDecimal retryAt = now.add(Columns.seconds(retryAfter));
