@@ -141,15 +141,17 @@ final class SagaRequests<I> {
               && ledger.flow(step).signal() == null
               && (isOfNewerVersion || obstacle(ledger, step) == null);
         }
-        case SagaFact.Replied reply -> {
-          SagaFact.Outline step = ledger.outline(ledger.currentName(reply.step()));
-          yield step != null && step.role() == StepRole.REQUEST;
-        }
+        case SagaFact.Replied reply -> isRequest(ledger, reply.step());
         default -> true;
       };
     } catch (UnreadableHistoryException ofNewerRelease) {
       return true;
     }
+  }
+
+  static boolean isRequest(SagaLedger ledger, String name) {
+    SagaFact.Outline step = ledger.outline(ledger.currentName(name));
+    return step != null && step.role() == StepRole.REQUEST;
   }
 
   private static @Nullable String obstacle(SagaLedger ledger, String step) {

@@ -159,7 +159,8 @@ final class Signals implements SignalPort {
       try {
         return deliverIfKnown(tx, request);
       } catch (RequestRefusedException refused) {
-        if (store == null || !mayApplyLater(tx, request)) {
+        // Otherwise the owner could not decode it, even if the saga has ended since.
+        if (store == null || lacksRequestStep(log.read(tx), name)) {
           throw refused;
         }
       }
@@ -178,6 +179,14 @@ final class Signals implements SignalPort {
     store.putIfAbsent(
         tx, "#" + UUID.randomUUID(), SagaRequests.encodeReply(reply, named), Duration.ZERO);
     return true;
+  }
+
+  private static boolean lacksRequestStep(List<LogRecord> history, String step) {
+    return !history.isEmpty()
+        && (!ProtocolId.of(history.getFirst()).family().equals(SagaDefinition.FAMILY)
+            || ledgerOf(history)
+                .filter(ledger -> !SagaRequests.isRequest(ledger, step))
+                .isPresent());
   }
 
   private boolean deliverIfKnown(TxId tx, byte[] request) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Verdict;
@@ -14,6 +15,9 @@ import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.machine.TxEvent;
 import io.quorate.core.tx.runtime.ReusedIdException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -223,5 +227,42 @@ class MixedReleasesTest extends LongRunning {
 
     assertThatThrownBy(() -> sender().signal(ID, audit, "poor"))
         .isInstanceOf(RequestRefusedException.class);
+  }
+
+  @Test
+  void an_unreadable_reply_is_ignored_if_its_saga_ends_during_the_call() throws Exception {
+    Step.Work<String> send = (call, order) -> calls.add(call.key());
+    var saga = saga(1, steps.pivotRequest("check", NARROW, send).replyTimeout(FORTNIGHT));
+    start(Setup.POSTGRES_REPLICAS, saga);
+    awaitWaiting(ID);
+    Scheduler system = Scheduler.system();
+    InvocationHandler endsSagaAfterRefusal =
+        (proxy, method, arguments) -> {
+          try {
+            return method.invoke(system, arguments);
+          } catch (InvocationTargetException refused) {
+            owner().reply(calls.getFirst(), new Verdict.No("declined"));
+            throw refused.getCause();
+          }
+        };
+    Platform slow =
+        new Platform() {
+          @Override
+          public Scheduler scheduler() {
+            return (Scheduler)
+                Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {Scheduler.class},
+                    endsSagaAfterRefusal);
+          }
+        };
+    var consumer =
+        opened(
+            SagaCoordinator.share(
+                (JoinableLog) ownersLog(), slow.configure(Replicas.CONFIG), saga));
+
+    assertThat(consumer.reply(calls.getFirst(), new Verdict.Ok("escalated".getBytes(UTF_8))))
+        .isTrue();
+    assertThat(awaitOutcome(ID)).isInstanceOf(Outcome.Undone.class);
   }
 }
