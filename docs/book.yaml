@@ -99,6 +99,7 @@ navigation:
       - { page: docs/reference/spring.md }
       - { page: docs/reference/testkit.md }
       - { page: docs/reference/raft-simulator.md }
+      - { page: docs/reference/saga-simulator.md }
       - { page: etcd/api/README.md }
       - { page: docs/reference/versions.md, keywords: [MySQL, MariaDB, Oracle, supported databases, 支持的数据库] }
       - { page: docs/playground.md }
@@ -178,7 +179,7 @@ bundles:
     - docs/reference/transaction-log.md
     - docs/reference/write-ahead-log.md
     - docs/reference/telemetry.md
-  saga: [saga/README.md, docs/long-running-sagas.md, docs/reference/saga.md, docs/operations/transactions.md, docs/operations/replicas.md]
+  saga: [saga/README.md, docs/long-running-sagas.md, docs/reference/saga.md, docs/reference/saga-simulator.md, docs/operations/transactions.md, docs/operations/replicas.md]
   tcc: [tcc/README.md, docs/reference/tcc.md, docs/operations/transactions.md]
   twopc: [twopc/README.md, docs/reference/two-phase-commit.md, docs/operations/two-phase-commit.md]
   raft: [raft/README.md, docs/raft-safety.md, docs/reference/raft.md, docs/reference/raft-log.md, docs/operations/raft.md]

@@ -50,6 +50,9 @@ final class Client {
       if (events.random.chance(0.3)) {
         transact(replica, true, local -> coordinator.startWithin(saga, tx, order, local));
       } else {
+        if (events.random.chance(0.4)) {
+          var unused = coordinator.runAsync(saga, tx, order).thenAccept(this::report);
+        }
         coordinator.start(saga, tx, order);
       }
     } catch (ReusedIdException startedByAnotherRelease) {
@@ -131,13 +134,16 @@ final class Client {
   }
 
   private boolean query(Replica replica) {
-    Outcome<?> outcome = replica.coordinator().outcome(tx).orElse(null);
+    replica.coordinator().outcome(tx).ifPresent(this::report);
+    return true;
+  }
+
+  private void report(Outcome<?> outcome) {
     if (outcome instanceof Outcome.Done) {
       checker.onReported(Timeline.State.DONE);
     } else if (outcome instanceof Outcome.Undone) {
       checker.onReported(Timeline.State.UNDONE);
     }
-    return true;
   }
 
   /** Only a failover excuses a coordinator that does not find a saga. */

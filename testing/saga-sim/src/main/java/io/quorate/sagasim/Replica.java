@@ -16,12 +16,14 @@ import io.quorate.sagasim.log.SimDatabase;
 import io.quorate.sagasim.log.SimLog;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A process with a production coordinator, and its faulty link to the database. */
 final class Replica implements Platform, DatabaseLink {
   private static final Duration LAZY_FLUSH = Duration.ofMillis(300);
+  private static final Set<String> WRITES = Set.of("append", "flush", "claim", "signal", "commit");
 
   final SimProcess process;
   final Release release;
@@ -161,13 +163,13 @@ final class Replica implements Platform, DatabaseLink {
     process.requireAlive();
     if (!events.isStalled()) {
       // Most statements are polls, but a fault does more harm next to a write.
-      double weight = statement.equals("append") || statement.equals("signal") ? 1 : 0.1;
+      double weight = WRITES.contains(statement) ? 1 : 0.03;
       Runnable fault = armedFault;
-      if (fault != null && events.fails(0.3 * weight)) {
+      if (fault != null && events.fails(0.25 * weight)) {
         armedFault = null;
         fault.run();
         stall(Duration.ZERO);
-      } else if (events.fails(0.04 * weight)) {
+      } else if (events.fails(0.03 * weight)) {
         events.note(process.name, Occurrence.SLOW_STATEMENT, statement);
         stall(events.millis(5, 600));
       }

@@ -15,6 +15,7 @@ import io.quorate.raftsim.Simulate;
 import io.quorate.raftsim.soak.Soak;
 import io.quorate.registry.tool.RegistryTool;
 import io.quorate.registrysoak.SoakRegistry;
+import io.quorate.sagasim.SimulateSaga;
 import io.quorate.testkit.linearizability.CheckHistory;
 import io.quorate.twopc.InDoubtTool;
 import java.util.Arrays;
@@ -53,8 +54,9 @@ public final class Quorate {
         CheckHistory.main(rest(rest));
       }
       case "sim" -> {
-        switch (subcommand(command, rest, "raft", "etcd")) {
+        switch (subcommand(command, rest, "raft", "etcd", "saga")) {
           case "raft" -> Simulate.main(rest(rest));
+          case "saga" -> SimulateSaga.main(rest(rest));
           default -> SimulateEtcd.main(rest(rest));
         }
       }
