@@ -2,6 +2,7 @@ package io.quorate.saga;
 
 import static io.quorate.testsupport.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -204,7 +205,8 @@ class RewindTest extends Running {
     execute(
         "drop table tx_identity; create role %1$s login; grant select, insert, update, delete on all tables in schema public to %1$s"
             .formatted(role));
-    PGSimpleDataSource restricted = Postgres.shared().dataSource(source.getDatabaseName());
+    PGSimpleDataSource restricted =
+        Postgres.shared().dataSource(requireNonNull(source.getDatabaseName()));
     restricted.setUser(role);
     JdbcTransactionLog.createTables(restricted, "tx_");
     SagaCoordinator sagas = coordinator("share", restricted, order);

@@ -9,7 +9,7 @@ import java.util.List;
  * A part of the soak test, with its own database and audit.
  *
  * @param initial the release on which the instances start
- * @param shares whether that release runs with {@code share} rather than {@code join}
+ * @param shares whether that release runs as equal replicas rather than with standbys
  * @param length the duration of the load
  */
 record Round(Release initial, boolean shares, Duration length) {
