@@ -76,6 +76,9 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       requireKnown(definition, ledger.steps().keySet());
       requireSameOutline(definition);
     }
+    if (mayHaveLostAnswers && seen.forward()) {
+      seen = withRetiredInDoubt(definition, seen);
+    }
     SagaState<I> state = state(definition, recovery, seen, input(definition, seen));
     if (!migration.isEmpty()) {
       requireNothingThatCouldStillFail(state);
@@ -94,6 +97,22 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       turn.note(new SagaFact.Resumed());
     }
     return turn;
+  }
+
+  /** A retired step is not called again, so only a compensation can cover its lost result. */
+  private static SagaLedger withRetiredInDoubt(SagaDefinition<?> definition, SagaLedger ledger) {
+    SagaLedger seen = ledger;
+    for (Step<?, ?> step : retired(definition).values()) {
+      StepState known = ledger.step(step.name());
+      boolean wasInThisSaga = !ledger.flow(step.name()).names().former().isEmpty();
+      if (wasInThisSaga
+          && step.kind() == StepKind.COMPENSATABLE
+          && known.is(StepState.Status.IDLE)
+          && (known.locked() || !step.locks())) {
+        seen = seen.asked(step.name(), false);
+      }
+    }
+    return seen;
   }
 
   /**

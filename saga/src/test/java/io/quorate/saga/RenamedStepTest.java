@@ -144,4 +144,20 @@ class RenamedStepTest {
 
     assertThat(keys).containsExactly("tx/1#hold/CANCEL");
   }
+
+  @Test
+  void a_retired_step_whose_lazy_result_was_lost_is_compensated() {
+    var lazy = order(1, "hold").durability(Durability.START_DURABLE).build();
+    var retiring =
+        SagaDefinition.named("order", 2, String.class)
+            .then(v1.steps().get(0))
+            .then(v1.steps().get(2))
+            .migrate(Migration.<String>from(1).keep("check", "pay").retire(v1.steps().get(1)))
+            .build();
+    var saga = Driven.begin(lazy, "lamp").ok("check").perform("hold").crash(false, retiring);
+
+    saga.ok("check").crash(true).reply("pay", Driven.NO).crash(true).ok("~check").perform("~hold");
+
+    assertThat(keys).containsExactly("tx/1#hold/TRY", "tx/1#hold/CANCEL");
+  }
 }
