@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -272,5 +273,23 @@ class RewindTest extends Running {
 
     assertThat(log.head(ID).orElseThrow().due()).isAfter(logOn(source).now());
     assertThat(logged.toString(UTF_8)).contains("log time stepped forward");
+  }
+
+  @Test
+  void a_replica_follows_a_peer_whose_clock_is_ahead_of_the_database() throws Exception {
+    AtomicLong aheadNanos = new AtomicLong();
+    var peer =
+        opened(
+            JdbcTransactionLog.open(JdbcLogConfig.builder(source).ticker(aheadNanos::get).build()));
+    opened(SagaCoordinator.share(peer, Replicas.CONFIG, order));
+    JdbcTransactionLog log = logOn(source);
+    SagaCoordinator sagas = opened(SagaCoordinator.share(log, Replicas.CONFIG, order));
+    Instant before = log.now();
+
+    aheadNanos.set(Duration.ofDays(3).toNanos());
+    await().until(() -> log.now().isAfter(before.plus(Duration.ofDays(2))));
+    startAndAwaitApproval(sagas, ID);
+
+    assertThat(log.head(ID).orElseThrow().due()).isAfter(peer.now());
   }
 }

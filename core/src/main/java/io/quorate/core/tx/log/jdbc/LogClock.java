@@ -193,6 +193,29 @@ final class LogClock {
     return databaseTime(connection);
   }
 
+  /**
+   * Follows a replica that is ahead of the database, as after a wrong reading of its clock. That
+   * replica keeps the durable ceiling at most {@link #SLACK} above its own time.
+   */
+  void followCeiling(Instant durable) {
+    lock.lock();
+    try {
+      if (durable.isAfter(running().plus(AHEAD).plus(SLACK))) {
+        stepTo(durable.minus(SLACK));
+        ceiling = later(ceiling, durable);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void stepTo(Instant time) {
+    LOG.warn(
+        "log time stepped forward: shard={} behind={}", shard, Duration.between(running(), time));
+    start = time;
+    startNanos = ticker.nanos();
+  }
+
   void slewTowards(Instant database) {
     lock.lock();
     try {
@@ -206,11 +229,7 @@ final class LogClock {
       start = later(running.minusNanos(most), earlier(database, running.plusNanos(most)));
       // A reading is always in the past, so a step cannot overtake the database.
       if (isReplica && database.isAfter(start.plus(SLACK))) {
-        LOG.warn(
-            "log time stepped forward: shard={} behind={}",
-            shard,
-            Duration.between(start, database));
-        start = database;
+        stepTo(database);
       }
       isAhead = start.isAfter(database.plus(SLACK));
     } finally {

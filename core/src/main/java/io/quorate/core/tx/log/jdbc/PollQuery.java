@@ -46,7 +46,7 @@ final class PollQuery {
         limit 1), false))
     select 'group' as kind, owner::text collate "C" as name, number, renewals as counter,
       extract(epoch from clock_timestamp())::numeric as seconds, null::bytea as protocol,
-      false as ended, 0::int8 as sender, 0::int8 as id, convert_to(%7$s, 'UTF8') as body
+      false as ended, 0::int8 as sender, (clock * 1000)::int8 as id, convert_to(%7$s, 'UTF8') as body
     from %1$s
     where shard = ? and not pg_is_in_recovery() and not current_setting('transaction_read_only')::bool
     union all
@@ -168,6 +168,7 @@ final class PollQuery {
                   row.getLong("number"),
                   row.getLong("counter"),
                   row.getString("name"));
+          clock.followCeiling(Instant.ofEpochMilli(row.getLong("id")));
           clock.slewTowards(Columns.instant(row.getBigDecimal("seconds")));
         }
         case "member" -> {
