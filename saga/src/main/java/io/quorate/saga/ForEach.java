@@ -2,6 +2,7 @@ package io.quorate.saga;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.tx.codec.Codec;
 import java.util.List;
 import java.util.function.Function;
@@ -34,7 +35,8 @@ record ForEach<I, E>(
                 .formatted(items.size(), SagaShape.STEPS_MAX));
       }
       return items.stream().map(codec::encode).toList();
-    } catch (Throwable invalid) {
+    } catch (Throwable raw) {
+      Throwable invalid = CallbackFailures.printable(raw);
       throw new IllegalArgumentException(
           "forEach %s: %s".formatted(name, invalid.getMessage()), invalid);
     }

@@ -1,5 +1,6 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.machine.ProtocolId;
@@ -327,7 +328,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       SagaDefinition<?> definition, Throwable cause) {
     return new UnreadableHistoryException(
         "saga %s: its input cannot be read as that of %s: %s"
-            .formatted(tx, definition.id(), cause.getMessage()));
+            .formatted(tx, definition.id(), CallbackFailures.printable(cause).getMessage()));
   }
 
   private <I> SagaState<I> state(

@@ -1,5 +1,6 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
@@ -127,7 +128,8 @@ final class SagaPlan<I> {
       turn.note(new SagaFact.Selected(step.name(), runs));
       return runs;
     } catch (Throwable failed) {
-      turn.park(step.name(), Phase.TRY, 0, "the condition failed: " + failed);
+      turn.park(
+          step.name(), Phase.TRY, 0, "the condition failed: " + CallbackFailures.printable(failed));
       return false;
     }
   }

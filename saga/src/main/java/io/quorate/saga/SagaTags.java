@@ -1,5 +1,6 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.internal.tx.StoredTags;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,7 +29,8 @@ record SagaTags<I>(Map<String, Function<? super I, ? extends @Nullable Object>> 
       try {
         Object value = tag.getValue().apply(input);
         text = value == null ? "" : value.toString();
-      } catch (Throwable failed) {
+      } catch (Throwable raw) {
+        Throwable failed = CallbackFailures.printable(raw);
         throw new IllegalArgumentException(
             "tag %s: %s (expected: a value or null)".formatted(tag.getKey(), failed), failed);
       }

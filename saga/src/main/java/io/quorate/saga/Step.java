@@ -2,6 +2,7 @@ package io.quorate.saga;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.internal.tx.Deferral;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.BranchRef;
@@ -506,7 +507,8 @@ public final class Step<I, R> {
     @Nullable String lockName;
     try {
       lockName = lock.apply(input);
-    } catch (Throwable thrown) {
+    } catch (Throwable raw) {
+      Throwable thrown = CallbackFailures.printable(raw);
       throw new IllegalArgumentException("step %s: lock: %s".formatted(name, thrown), thrown);
     }
     if (lockName == null || lockName.isEmpty() || lockName.length() > LogRecord.LOCK_LENGTH_MAX) {

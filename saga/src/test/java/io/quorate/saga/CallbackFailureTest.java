@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whatever a callback throws affects only its saga, and repeats no finished step. */
-@ParameterizedClass
+@ParameterizedClass(name = "failure {index}")
 @MethodSource("failures")
 class CallbackFailureTest {
   private static final TxId ID = new TxId("order/1");
@@ -40,7 +40,13 @@ class CallbackFailureTest {
         new IllegalStateException("broken"),
         new NoClassDefFoundError("broken"),
         new IOException("broken"),
-        new Throwable("broken"));
+        new Throwable("broken"),
+        new RuntimeException() {
+          @Override
+          public String getMessage() {
+            throw new UnsupportedOperationException();
+          }
+        });
   }
 
   /** Throws without declaring it, as Kotlin code can. */

@@ -2,6 +2,7 @@ package io.quorate.core.tx.codec;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.tx.log.LogRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -224,7 +225,8 @@ public final class Codec<T extends @Nullable Object> {
       return work.run();
     } catch (PayloadException known) {
       throw known;
-    } catch (Throwable e) {
+    } catch (Throwable raw) {
+      Throwable e = CallbackFailures.printable(raw);
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }

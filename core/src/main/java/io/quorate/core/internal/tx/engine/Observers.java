@@ -1,5 +1,6 @@
 package io.quorate.core.internal.tx.engine;
 
+import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.internal.tx.HandoverObserver;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.TxId;
@@ -37,7 +38,8 @@ final class Observers {
       try {
         observer.on(event);
       } catch (Throwable failed) {
-        Loggers.runtime().warn("observer failed event={}", event, failed);
+        Loggers.runtime()
+            .warn("observer failed event={}", event, CallbackFailures.printable(failed));
       }
     }
   }
@@ -48,7 +50,7 @@ final class Observers {
         try {
           interested.onHandover(tx);
         } catch (Throwable failed) {
-          Loggers.runtime().warn("observer failed tx={}", tx, failed);
+          Loggers.runtime().warn("observer failed tx={}", tx, CallbackFailures.printable(failed));
         }
       }
     }
@@ -99,7 +101,7 @@ final class Observers {
     try {
       return question.get();
     } catch (Throwable failed) {
-      Loggers.runtime().warn("scope failed", failed);
+      Loggers.runtime().warn("scope failed", CallbackFailures.printable(failed));
       return null;
     }
   }

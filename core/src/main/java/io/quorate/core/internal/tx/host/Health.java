@@ -1,5 +1,6 @@
 package io.quorate.core.internal.tx.host;
 
+import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.internal.tx.ownership.HealthReporter;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.runtime.CoordinatorListener;
@@ -120,7 +121,7 @@ final class Health implements HealthReporter {
         try {
           listener.on(next);
         } catch (Throwable failed) {
-          logger.warn("listener failed state={}", next, failed);
+          logger.warn("listener failed state={}", next, CallbackFailures.printable(failed));
         }
       }
       return true;
