@@ -12,6 +12,7 @@ import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
 import io.quorate.core.tx.runtime.CoordinatorState;
@@ -271,7 +272,7 @@ class RewindTest extends Running {
     replica.awaitPolls();
     startAndAwaitApproval(replica.sagas(), ID);
 
-    assertThat(log.head(ID).orElseThrow().due()).isAfter(logOn(source).now());
+    assertThat(log.read(ID).getLast().due()).isAfter(logOn(source).now());
     assertThat(logged.toString(UTF_8)).contains("log time stepped forward");
   }
 
@@ -290,6 +291,29 @@ class RewindTest extends Running {
     await().until(() -> log.now().isAfter(before.plus(Duration.ofDays(2))));
     startAndAwaitApproval(sagas, ID);
 
-    assertThat(log.head(ID).orElseThrow().due()).isAfter(peer.now());
+    assertThat(log.read(ID).getLast().due()).isAfter(peer.now());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"join", "share"})
+  void the_loss_of_the_whole_shard_is_reported_and_repaired(String mode) throws Exception {
+    backUp();
+    SagaCoordinator sagas = coordinator(mode, source, order);
+    startAndAwaitApproval(sagas, LOST);
+
+    restore();
+    awaitLogged("tx=[lost/1]");
+    awaitLogged("will rejoin");
+    startAndAwaitApproval(sagas, ID);
+
+    assertThat(tokens.getLast()).isGreaterThan(RewindDetector.TOKEN_GAP);
+  }
+
+  @Test
+  void no_identity_is_drawn_before_a_restore_has_created_the_keys() throws Exception {
+    execute("alter table tx_identity drop constraint tx_identity_pkey");
+
+    assertThatThrownBy(() -> coordinator("share", source, order))
+        .isInstanceOf(LogUnavailableException.class);
   }
 }

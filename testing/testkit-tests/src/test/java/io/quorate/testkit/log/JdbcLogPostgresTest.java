@@ -206,7 +206,7 @@ final class JdbcLogPostgresTest {
       assertThat(number(home, commits + "setting <> 'on'")).isZero();
       try (Connection connection = home.pool(log).getConnection()) {
         assertThat(show(connection, "fsync")).as("the server of these tests").isEqualTo("on");
-        assertThat(show(connection, "synchronous_commit")).isEqualTo("off");
+        assertThat(show(connection, "synchronous_commit")).isEqualTo(setting);
         assertThat(show(connection, "lock_timeout")).isEqualTo("0");
       }
     }

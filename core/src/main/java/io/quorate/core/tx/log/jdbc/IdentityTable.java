@@ -16,8 +16,11 @@ record IdentityTable(String shard, TableNames names) {
     if (!stored.isEmpty() || !isAllowed(connection, "insert")) {
       return stored;
     }
+    // Naming the key makes the statement fail during a restore, which creates the key last.
     String insert =
-        "insert into " + names.identity() + " (shard, id) values (?, ?) on conflict do nothing";
+        "insert into "
+            + names.identity()
+            + " (shard, id) values (?, ?) on conflict (shard) do nothing";
     new PipelinedTransaction(MemberTable.SETTINGS, insert)
         .run(connection, List.of(shard, UUID.randomUUID().toString()));
     return read(connection);

@@ -42,11 +42,7 @@ final class Leases {
     this.ticker = config.ticker();
     this.clock = clock;
     String table = names.epoch();
-    create =
-        "insert into "
-            + table
-            + " (shard, number, owner, lease, expires, renewals, clock)"
-            + " values (?, 0, '', 0, 0, 0, 0)";
+    create = insertSql(names);
     read = "select number, owner, lease, expires, renewals from " + table + " where shard = ?";
     lock = read + " for update";
     take =
@@ -63,6 +59,13 @@ final class Leases {
             + " set owner = '', expires = 0, clock = least(clock, ?) where shard = ? and number ="
             + " ?";
     newest = "select number from " + table + " where shard = ?";
+  }
+
+  /** Returns the statement that inserts the row of the shard in its parameter. */
+  static String insertSql(TableNames names) {
+    return "insert into "
+        + names.epoch()
+        + " (shard, number, owner, lease, expires, renewals, clock) values (?, 0, '', 0, 0, 0, 0)";
   }
 
   /** Creates the shard's row. A duplicate key means that it exists. */

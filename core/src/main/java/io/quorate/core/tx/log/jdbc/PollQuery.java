@@ -6,7 +6,6 @@ import io.quorate.core.internal.tx.CurrentVersion;
 import io.quorate.core.internal.tx.Membership;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.machine.ProtocolId;
-import io.quorate.core.tx.sql.SqlFailures;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -143,9 +142,8 @@ final class PollQuery {
         member.number());
     RewindGuard.Row group = rows.group;
     if (group == null) {
-      throw new SQLException(
-          "the server is read-only or lacks the shard (expected: the primary)",
-          SqlFailures.READ_ONLY);
+      PostgresTables.requireWritable(connection);
+      return new RewindGuard.Observed<>(null, new Result(rows.poll, 0, true));
     }
     boolean isFenced = !rows.isMember || !group.holder().equals(member.groupName());
     return new RewindGuard.Observed<>(group, new Result(rows.poll, group.number(), isFenced));

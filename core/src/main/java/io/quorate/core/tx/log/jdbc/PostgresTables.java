@@ -146,6 +146,10 @@ final class PostgresTables implements LogTables {
 
   @Override
   public void requirePrimary(Connection connection) throws SQLException {
+    requireWritable(connection);
+  }
+
+  static void requireWritable(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("select " + IS_READ_ONLY)) {
       if (row.next() && row.getBoolean(1)) {

@@ -78,10 +78,21 @@ final class RewindGuard implements RewindDetector.Storage {
       RewindDetector.Baseline before = detector.baseline();
       Observed<T> observed = query.get();
       Row row = observed.row();
-      if (row == null || detector.check(before, reading(row, before.highest()))) {
+      if (row == null && isPostgres && before.highest().counter() > 0) {
+        recreateRow();
+      } else if (row == null || detector.check(before, reading(row, before.highest()))) {
         return observed.result();
       }
     }
+  }
+
+  /**
+   * Lets the next reading show that the whole shard was lost. Naming the key makes the statement
+   * fail during a restore, which creates the key after the rows.
+   */
+  private void recreateRow() {
+    String insert = Leases.insertSql(names) + " on conflict (shard) do nothing";
+    database.transact("repair", connection -> Statements.update(connection, insert, shard));
   }
 
   private Reading reading(Row row, Reading known) {
