@@ -2,6 +2,7 @@ package io.quorate.tcc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Refusal;
@@ -326,9 +327,10 @@ public final class TccCoordinator implements AutoCloseable {
       giveUp(id, refusal.reason());
       return;
     } catch (Error broken) {
-      giveUp(id, broken.toString());
+      giveUp(id, CallbackFailures.printable(broken).toString());
       throw broken;
-    } catch (Throwable failed) {
+    } catch (Throwable raw) {
+      Throwable failed = CallbackFailures.printable(raw);
       LOGGER.warn("transaction cancelled: its code failed tx={}", id, failed);
       if (failed instanceof InterruptedException) {
         Thread.currentThread().interrupt();

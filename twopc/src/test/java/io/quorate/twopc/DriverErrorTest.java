@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.xa.PGXADataSource;
 
 /** An error at each call to a driver in turn leaves a true outcome and no open connection. */
+@Tag("integration")
 @Timeout(600)
 final class DriverErrorTest {
   @RegisterExtension final Opened opened = new Opened();

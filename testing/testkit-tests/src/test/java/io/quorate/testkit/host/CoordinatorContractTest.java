@@ -214,6 +214,18 @@ class CoordinatorContractTest {
     assertThat(operator.unfinished(1)).isEmpty();
   }
 
+  @ParameterizedTest
+  @EnumSource(mode = MATCH_ANY, names = REACQUIRING)
+  void a_standby_that_can_never_acquire_the_log_is_not_running(Mode mode) throws Exception {
+    giveLogTo("other");
+    open(mode);
+
+    log.close();
+
+    await().until(() -> notified.contains(LOG_AWAY));
+    assertThat(subject.state().get().why()).contains("closed");
+  }
+
   private void open(Mode mode) throws Exception {
     RuntimeConfig config =
         RuntimeConfig.defaults()

@@ -11,6 +11,7 @@ import io.quorate.core.internal.tx.engine.OutcomeWaiters;
 import io.quorate.core.internal.tx.engine.Protocols;
 import io.quorate.core.internal.tx.engine.Views;
 import io.quorate.core.internal.tx.ownership.HealthReporter;
+import io.quorate.core.internal.tx.ownership.SharedEpoch;
 import io.quorate.core.internal.tx.ownership.Tenure;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
@@ -188,9 +189,12 @@ public final class CoordinatorHost implements AutoCloseable {
 
   private void onFailure(Throwable failure, boolean isFirst) {
     boolean isNew = standBy(failure.toString());
-    if (failure instanceof LogUnavailableException) {
+    if (failure instanceof SharedEpoch.InUseException) {
+      health.onLogReached(Epoch.NONE);
+    } else {
       health.onFailure(HealthReporter.Part.ACQUISITION, failure);
-    } else if (isNew) {
+    }
+    if (isNew && !(failure instanceof LogUnavailableException)) {
       logger.warn("standby could not open its coordinator", failure);
     }
   }

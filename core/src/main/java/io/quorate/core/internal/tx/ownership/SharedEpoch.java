@@ -53,6 +53,15 @@ public final class SharedEpoch {
   /** Members, and callers that are about to become one. */
   private int users;
 
+  /** The log is healthy, but another coordinator of this JVM runs the same kind on it. */
+  public static final class InUseException extends IllegalStateException {
+    private static final long serialVersionUID = 1;
+
+    InUseException(String message) {
+      super(message);
+    }
+  }
+
   private SharedEpoch(TransactionLog storage, String owner) {
     this.storage = storage;
     this.owner = owner;
@@ -182,7 +191,7 @@ public final class SharedEpoch {
       return members.stream().anyMatch(member -> !member.lifecycle().isStopped());
     }
     if (isDefault(config)) {
-      throw new IllegalStateException(
+      throw new InUseException(
           "log: has an open coordinator for %s (expected: one of each kind; register all definitions with it, close it first, or use another log)"
               .formatted(wanted));
     }
