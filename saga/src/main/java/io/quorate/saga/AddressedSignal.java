@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param signal addressed to the step's name in that ledger
  * @param recordedName the step's name in the stored records, which every possible owner knows
  * @param hasDefinition whether the sender's release can run the saga
+ * @param skippedNames the step's names in versions that the saga has skipped, which have other
+ *     slots
  */
 record AddressedSignal(
     TxId tx,
@@ -29,7 +31,8 @@ record AddressedSignal(
     SagaFact.Signaled signal,
     String recordedName,
     Codec<?> codec,
-    boolean hasDefinition) {
+    boolean hasDefinition,
+    List<String> skippedNames) {
   /** The content of a slot that a timeout has filled. */
   static final byte[] CLOSED = {};
 
@@ -49,13 +52,17 @@ record AddressedSignal(
       ProtocolId current = CurrentVersion.of(records);
       List<SagaDefinition<?>> versions =
           registered.stream().filter(each -> each.id().name().equals(current.name())).toList();
-      SagaDefinition<?> reader = readerOf(current, versions);
-      if (reader == null) {
-        String step = nameIn(history.ledger(), signal.step(), versions);
-        return new AddressedSignal(tx, history.ledger(), signal.to(step), step, senders, false);
-      }
       SagaState<?> state =
-          history.resume(reader, new Recovery(records, Epoch.NONE, signal.at(), false)).state();
+          load(
+              history,
+              readerOf(current, versions),
+              new Recovery(records, Epoch.NONE, signal.at(), false));
+      if (state == null) {
+        String step = nameIn(history.ledger(), signal.step(), versions);
+        return new AddressedSignal(
+            tx, history.ledger(), signal.to(step), step, senders, false, List.of());
+      }
+
       SagaShape<?> shape = state.definition().shape();
       String step = nameIn(state.ledger(), state.currentName(signal.step()), versions);
       List<String> former = state.ledger().flow(step).names().former();
@@ -69,11 +76,32 @@ record AddressedSignal(
           signal.to(step),
           isRenamedHere ? former.getLast() : step,
           shape.has(step) ? shape.step(step).codec() : senders,
-          true);
+          true,
+          state.ledger().version() == history.id().version()
+              ? List.of()
+              : skippedNames(state, step));
     } catch (UnreadableHistoryException unreadable) {
       throw new IllegalStateException(
           "saga %s cannot be loaded: %s".formatted(tx, unreadable.getMessage()), unreadable);
     }
+  }
+
+  /** Returns {@code null} if only another release can run the saga. */
+  private static @Nullable SagaState<?> load(
+      SagaHistory history, @Nullable SagaDefinition<?> reader, Recovery recovery) {
+    try {
+      return reader == null ? null : history.resume(reader, recovery).state();
+    } catch (UnreadableHistoryException ofAnotherRelease) {
+      return null;
+    }
+  }
+
+  private static List<String> skippedNames(SagaState<?> state, String step) {
+    List<String> former = state.ledger().flow(step).names().former();
+    return state.definition().migrations().values().stream()
+        .flatMap(migration -> migration.oldNameOf(step).stream())
+        .filter(old -> state.ledger().outline(old) == null && !former.contains(old))
+        .toList();
   }
 
   private static @Nullable SagaDefinition<?> readerOf(
@@ -124,17 +152,14 @@ record AddressedSignal(
     return SagaRequests.isNew(tx, ledger, signal, codec);
   }
 
-  /**
-   * Returns whether the saga has no step with this name. Another release may have been able to
-   * address the step.
-   */
-  boolean isForUnknownStep() {
-    return ledger.outline(signal.step()) == null;
+  /** Returns whether another release may have stored a signal for this step in a different slot. */
+  boolean mayBeInAnotherSlot() {
+    return ledger.outline(signal.step()) == null || !skippedNames.isEmpty();
   }
 
   /**
-   * Returns whether a signal for an unknown step repeats one that another release has stored, and
-   * must therefore not be refused.
+   * Returns whether this signal repeats one that another release has stored, and must therefore not
+   * be refused.
    *
    * @throws IndeterminateException if only a release that can run the saga can decide that
    */
@@ -142,9 +167,14 @@ record AddressedSignal(
     List<String> steps = new ArrayList<>();
     for (byte[] slot : slots) {
       if (slot.length > 0
-          && SagaRequests.decode(tx, slot).getFirst() instanceof SagaFact.Signaled stored
-          && codec.isSame(stored.value(), signal.value())) {
-        steps.add(stored.step());
+          && SagaRequests.decode(tx, slot).getFirst() instanceof SagaFact.Signaled stored) {
+        if (skippedNames.contains(stored.step())) {
+          SagaRequests.requireSame(tx, signal, stored.value(), codec);
+          return true;
+        }
+        if (ledger.outline(signal.step()) == null && codec.isSame(stored.value(), signal.value())) {
+          steps.add(stored.step());
+        }
       }
     }
     if (steps.contains(signal.step())) {
@@ -180,5 +210,12 @@ record AddressedSignal(
     SagaFact.Signaled first = (SagaFact.Signaled) SagaRequests.decode(tx, winner).getFirst();
     SagaRequests.requireSame(tx, signal, first.value(), codec);
     return winner;
+  }
+
+  /** Refuses the signal if the saga decided to roll back without having received it. */
+  void requireRecordedIn(SagaLedger undoing) {
+    if (undoing.flow(undoing.currentName(recordedName)).signal() == null) {
+      throw SagaRequests.refused(tx, signal, "the saga is undone: " + undoing.undoing());
+    }
   }
 }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,11 +97,24 @@ final class SignalRelay implements AutoCloseable {
     String key = entry.tx() + " " + entry.slot();
     if (inProgress.add(key)) {
       slots.put(key, scheduler.ticker().nanos());
-      scheduler.execute(
-          () -> {
-            var unused = signals.deliverStored(entry).thenRun(() -> onFinished(key));
-          });
+      var unused =
+          CompletableFuture.completedFuture(entry)
+              .thenComposeAsync(
+                  due ->
+                      isWorthTrying(due)
+                          ? signals.deliverStored(entry)
+                          : CompletableFuture.completedFuture(false),
+                  scheduler::execute)
+              .whenComplete((wasObsolete, failure) -> onFinished(key));
     }
+  }
+
+  /**
+   * Once many deliveries get no response, a saga that this release cannot run is left to others.
+   */
+  private boolean isWorthTrying(SignalStore.Entry entry) {
+    return inProgress.size() - slots.size() < DELIVERIES_MAX
+        || !signals.lacksDefinition(entry.tx());
   }
 
   private void onFinished(String key) {

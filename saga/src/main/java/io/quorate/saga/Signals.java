@@ -3,6 +3,7 @@ package io.quorate.saga;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.concurrent.Scheduler;
+import io.quorate.core.internal.tx.CurrentVersion;
 import io.quorate.core.internal.tx.SharedLog;
 import io.quorate.core.internal.tx.SignalStore;
 import io.quorate.core.tx.BranchRef;
@@ -99,11 +100,15 @@ final class Signals implements SignalPort {
       deliver(tx, target.requireWon(offer));
       return;
     }
-    boolean isActive = runtime().active().isPresent();
-    Duration relayAfter = isActive ? SignalRelay.RETRY_AFTER : Duration.ZERO;
+    boolean deliversHere = runtime().active().isPresent() && target.hasDefinition();
+    Duration relayAfter = deliversHere ? SignalRelay.RETRY_AFTER : Duration.ZERO;
     byte[] request = target.requireWon(store.putIfAbsent(tx, target.slot(), offer, relayAfter));
-    if (isActive) {
-      scheduler.join(deliverStored(new SignalStore.Entry(tx, target.slot(), request)));
+    if (deliversHere
+        && scheduler.join(deliverStored(new SignalStore.Entry(tx, target.slot(), request)))) {
+      // Only the records may refuse a stored signal: they show whether a rollback came first.
+      ledgerOf(log.read(tx))
+          .filter(ledger -> !ledger.forward())
+          .ifPresent(target::requireRecordedIn);
     }
   }
 
@@ -132,7 +137,7 @@ final class Signals implements SignalPort {
   /** The table of slots is optional for a coordinator whose definitions await nothing. */
   private boolean needsSlots(AddressedSignal target) {
     return store != null
-        && target.isForUnknownStep()
+        && target.mayBeInAnotherSlot()
         && definitions.stream().anyMatch(saga -> saga.shape().uses(role -> role == StepRole.AWAIT));
   }
 
@@ -154,7 +159,7 @@ final class Signals implements SignalPort {
     TxId tx = new TxId(key.substring(0, step));
     String name = key.substring(step + 1, key.lastIndexOf('/'));
     var reply = new SagaFact.Replied(name, phase, requireNonNull(verdict, "verdict"));
-    if (store == null || runtime().active().isPresent()) {
+    if (store == null || (runtime().active().isPresent() && !isLeftToOthers(tx, name))) {
       byte[] request = SagaRequests.encodeReply(reply, attempt);
       try {
         return deliverIfKnown(tx, request);
@@ -162,6 +167,10 @@ final class Signals implements SignalPort {
         // Otherwise the owner could not decode it, even if the saga has ended since.
         if (store == null || lacksRequestStep(log.read(tx), name)) {
           throw refused;
+        }
+      } catch (IllegalStateException notLoaded) {
+        if (store == null) {
+          throw notLoaded;
         }
       }
     }
@@ -179,6 +188,25 @@ final class Signals implements SignalPort {
     store.putIfAbsent(
         tx, "#" + UUID.randomUUID(), SagaRequests.encodeReply(reply, named), Duration.ZERO);
     return true;
+  }
+
+  /** A request for a saga that no replica can run would block its caller until it times out. */
+  private boolean isLeftToOthers(TxId tx, String step) {
+    List<LogRecord> history = log.read(tx);
+    return lacksDefinition(history) && !lacksRequestStep(history, step);
+  }
+
+  /** Returns whether a saga is unfinished, and follows a version that this release cannot run. */
+  boolean lacksDefinition(TxId tx) {
+    return lacksDefinition(log.read(tx));
+  }
+
+  private boolean lacksDefinition(List<LogRecord> history) {
+    if (history.isEmpty() || history.getLast().kind() == LogRecord.Kind.END) {
+      return false;
+    }
+    ProtocolId current = CurrentVersion.of(history);
+    return definitions.stream().noneMatch(saga -> saga.protocol().reads(current));
   }
 
   private static boolean lacksRequestStep(List<LogRecord> history, String step) {
@@ -203,7 +231,10 @@ final class Signals implements SignalPort {
     scheduler.join(runtime().get().request(tx, request));
   }
 
-  /** Makes one attempt to deliver a stored message. The future never fails: the relay retries. */
+  /**
+   * Makes one attempt to deliver a stored message, and reports whether it was obsolete. The future
+   * never fails, because the relay retries.
+   */
   CompletableFuture<Boolean> deliverStored(SignalStore.Entry entry) {
     return CompletableFuture.completedFuture(entry.body())
         .thenCompose(request -> runtime().get().request(entry.tx(), request))
@@ -216,7 +247,9 @@ final class Signals implements SignalPort {
             });
   }
 
-  /** Marks a message as delivered unless its saga still needs it, and returns whether it did. */
+  /**
+   * Marks a message as delivered unless its saga still needs it; returns whether it was obsolete.
+   */
   private boolean settle(SignalStore.Entry entry, @Nullable Throwable failure) {
     if (failure != null) {
       if (!(failure.getCause() instanceof RequestRefusedException refused)) {
@@ -230,7 +263,7 @@ final class Signals implements SignalPort {
           "stored signal discarded tx={} cause={}", entry.tx(), refused.getMessage());
     }
     requireNonNull(store).markDelivered(entry.tx(), entry.slot());
-    return true;
+    return failure != null;
   }
 
   private void warnOfUnreadable(TxId tx, RequestRefusedException refused) {
@@ -253,7 +286,7 @@ final class Signals implements SignalPort {
 
   private static Optional<SagaLedger> ledgerOf(List<LogRecord> history) {
     try {
-      return Optional.of(SagaHistory.read(history).ledger());
+      return history.isEmpty() ? Optional.empty() : Optional.of(SagaHistory.read(history).ledger());
     } catch (UnreadableHistoryException ofNewerRelease) {
       return Optional.empty();
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.log.IndeterminateException;
@@ -19,6 +20,8 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -264,5 +267,84 @@ class MixedReleasesTest extends LongRunning {
     assertThat(consumer.reply(calls.getFirst(), new Verdict.Ok("escalated".getBytes(UTF_8))))
         .isTrue();
     assertThat(awaitOutcome(ID)).isInstanceOf(Outcome.Undone.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"POSTGRES_STANDBY", "POSTGRES_REPLICAS"})
+  void messages_for_a_version_that_was_rolled_back_are_stored(Setup setup) throws Exception {
+    var check =
+        steps
+            .pivotRequest("check", String.class, (call, order) -> calls.add(call.key()))
+            .replyTimeout(FORTNIGHT);
+    start(setup, saga(2, check, approval));
+    awaitWaiting(ID);
+
+    restart(v1);
+    assertThat(owner().reply(calls.getFirst(), new Verdict.Ok("fine".getBytes(UTF_8)))).isTrue();
+    owner().signal(ID, approval, "yes");
+    restart(saga(2, check, approval));
+    advance(SignalRelay.RETRY_AFTER);
+
+    assertThat(awaitResult(check)).contains("fine");
+  }
+
+  @Test
+  void signals_that_no_replica_can_run_do_not_fill_the_inbox() throws Exception {
+    var rolledBack = saga(2, approval);
+    deploy(Setup.POSTGRES_REPLICAS, v1);
+    sender().close();
+    SagaCoordinator newer = standby(rolledBack);
+    try (Connection local = source().getConnection();
+        Statement count = local.createStatement()) {
+      local.setAutoCommit(false);
+      for (int i = 0; i < 400; i++) {
+        newer.startWithin(rolledBack, new TxId("stuck/" + i), "lamp", local);
+        newer.signalWithin(new TxId("stuck/" + i), approval, "yes", local);
+      }
+      owner().startWithin(v1, ID, "lamp", local);
+      owner().signalWithin(ID, approval, "yes", local);
+      owner().signalWithin(ID, audit, "fine", local);
+      local.commit();
+
+      assertThat(awaitResult(audit)).contains("fine");
+      try (ResultSet rows =
+          count.executeQuery("select count(*) from tx_inbox where tx like 'stuck/%'")) {
+        rows.next();
+        assertThat(rows.getInt(1)).isLessThanOrEqualTo(128);
+      }
+    }
+  }
+
+  @Test
+  void a_release_that_cannot_decode_the_input_accepts_a_signal() throws Exception {
+    deploy(Setup.POSTGRES_REPLICAS, saga(1, approval));
+    owner().start(saga(1, approval), ID, "escalated");
+
+    standby(SagaDefinition.named(v1.id().name(), 1, NARROW).then(approval).build())
+        .signal(ID, approval, "yes");
+
+    assertThat(awaitResult(approval)).contains("yes");
+  }
+
+  @Test
+  void a_second_value_is_refused_although_the_saga_skipped_the_version_of_the_first()
+      throws Exception {
+    var second =
+        migrating(
+            Migration.<String>from(1).keep("approval").add("audit"), List.of(approval, audit));
+    var third =
+        SagaDefinition.named(v1.id().name(), 3, String.class)
+            .then(approval)
+            .then(review)
+            .migrate(Migration.<String>from(1).keep("approval").add("review"))
+            .migrate(Migration.<String>from(2).keep("approval").rename("audit", "review"))
+            .build();
+    start(Setup.POSTGRES_REPLICAS, saga(1, approval));
+
+    standby(second).signal(ID, audit, "yes");
+
+    assertThatThrownBy(() -> standby(third).signal(ID, review, "no"))
+        .isInstanceOf(RequestRefusedException.class)
+        .hasMessageContaining("different value");
   }
 }
