@@ -147,7 +147,7 @@ final class SagaChecker {
       List<TimelineEvent> before = timeline.events().subList(0, i);
       events.note(writer.process.name, "commit", describe(event));
       Waits.findEarly(event, before, scenario, events, writer)
-          .ifPresent(detail -> require(false, Invariant.NO_EARLY_TIMER, detail));
+          .ifPresent(detail -> require(false, Invariant.FULL_WAIT, detail));
       if (event.type() == EventType.FAILED && event.detail().startsWith(Participants.BUSY)) {
         // A migration restores all attempts, so the same number can be used up again.
 
