@@ -257,7 +257,10 @@ final class SagaPlan<I> {
       Instant notBefore = state.notBefore(step);
       // An expired wait remains only while a step that a migration has put before it is unfinished.
       boolean isHeldBack = state.ledger().flow(step).until() != null && !isLater(notBefore);
-      if (notBefore != null && !state.inFlight().containsKey(step) && !isHeldBack) {
+      if (notBefore != null
+          && !state.inFlight().containsKey(step)
+          && !isHeldBack
+          && !isUndoBlocked(step)) {
         earliest = earlier(earliest, notBefore);
       }
     }
@@ -268,6 +271,11 @@ final class SagaPlan<I> {
       earliest = earlier(earliest, poll);
     }
     return earliest;
+  }
+
+  /** A migration can move a compensation that has begun behind others, which then come first. */
+  private boolean isUndoBlocked(String step) {
+    return !turn.state().ledger().forward(step) && !isNextToUndo(turn.state(), step);
   }
 
   private static Instant earlier(@Nullable Instant a, Instant b) {
@@ -288,7 +296,7 @@ final class SagaPlan<I> {
       boolean awaitsReply =
           state.ledger().flow(entry.getKey()).until() != null
               && state.definitionOf(entry.getKey()).role() == StepRole.REQUEST;
-      if (step.retryAt() != null || awaitsReply) {
+      if ((step.retryAt() != null || awaitsReply) && !isUndoBlocked(entry.getKey())) {
         return false;
       }
       person |= step.needsPerson();

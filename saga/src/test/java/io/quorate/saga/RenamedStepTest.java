@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.internal.tx.CurrentVersion;
 import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
@@ -159,5 +160,21 @@ class RenamedStepTest {
     saga.ok("check").crash(true).reply("pay", Driven.NO).crash(true).ok("~check").perform("~hold");
 
     assertThat(keys).containsExactly("tx/1#hold/TRY", "tx/1#hold/CANCEL");
+  }
+
+  @Test
+  void the_backoff_of_a_retired_compensation_does_not_keep_a_parked_saga_due() {
+    var retiring =
+        SagaDefinition.named("order", 2, String.class)
+            .then(v1.steps().get(0))
+            .then(v1.steps().get(2))
+            .migrate(Migration.<String>from(1).keep("check", "pay").retire(v1.steps().get(1)))
+            .build();
+    var saga = Driven.begin(v1, "lamp").ok("check").ok("hold").reply("pay", Driven.NO);
+    saga.reply("~hold", new Verdict.Unknown("timeout")).crash(true, retiring);
+
+    saga.reply("~check", Driven.NO);
+
+    assertThat(saga.records().getLast().kind()).isEqualTo(LogRecord.Kind.PARK);
   }
 }
