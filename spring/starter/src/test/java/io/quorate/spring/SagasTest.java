@@ -330,6 +330,7 @@ class SagasTest {
                 .sql("select owner from own_member")
                 .query()
                 .singleValue())
+        .asString()
         .startsWith("own ");
     assertThat(context.getBean(OwnBeans.class).events).first().isInstanceOf(TxEvent.Began.class);
   }

@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class LiveTransaction<S> {
   /** Work that has exclusive access to the transaction. A failure evicts the transaction. */
   public interface Job {
+    /** Does the work. */
     void run() throws FencedException, SequenceConflictException, LogFullException;
   }
 
