@@ -310,7 +310,7 @@ class MixedReleasesTest extends LongRunning {
       try (ResultSet rows =
           count.executeQuery("select count(*) from tx_inbox where tx like 'stuck/%'")) {
         rows.next();
-        assertThat(rows.getInt(1)).isLessThanOrEqualTo(128);
+        assertThat(rows.getInt(1)).isLessThanOrEqualTo(3 * 64); // The limit and two batches.
       }
     }
   }

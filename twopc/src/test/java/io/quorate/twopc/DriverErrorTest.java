@@ -29,7 +29,7 @@ final class DriverErrorTest {
   @TempDir Path directory;
   private final FaultyDriver driver = new FaultyDriver();
 
-  /** What a transaction does with the faulty participant. */
+  /** The role of the faulty participant in a transaction. */
   enum Use {
     TWO_PHASES,
     ONE_PHASE,
