@@ -57,6 +57,14 @@ public final class ThreadedPort implements RuntimePort {
     this.calls = new CallRunner(timers, config.callGrace(), new Observers(config.observers()));
   }
 
+  /**
+   * Keeps a short timer pending until the port is closed. Setting the earliest timer wakes the
+   * timer thread, so without this one the timeout of every call would cost a context switch.
+   */
+  public void keepShortTimer() {
+    after(Duration.ofSeconds(1), this::keepShortTimer);
+  }
+
   @Override
   public Mailbox newMailbox(TxId tx) {
     return new FifoMailbox();

@@ -18,7 +18,11 @@ public interface Platform {
 
   /** Creates the port of an engine, or that of the host for {@link Epoch#NONE}. */
   default RuntimePort newPort(Epoch epoch, RuntimeConfig config) {
-    return new ThreadedPort(Timers.system("quorate-timers-" + epoch.number()), config);
+    ThreadedPort port = new ThreadedPort(Timers.system("quorate-timers-" + epoch.number()), config);
+    if (!epoch.equals(Epoch.NONE)) {
+      port.keepShortTimer();
+    }
+    return port;
   }
 
   /**
