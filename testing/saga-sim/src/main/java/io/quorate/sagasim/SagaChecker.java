@@ -43,6 +43,7 @@ final class SagaChecker {
   private final Scenario scenario;
   private final SimDatabase database;
   private final Map<Signal, Instant> accepted = new LinkedHashMap<>();
+  private final List<Signal> sent = new ArrayList<>();
   private final List<Signal> refused = new ArrayList<>();
   private final Set<State> reported = EnumSet.noneOf(State.class);
 
@@ -87,7 +88,8 @@ final class SagaChecker {
   }
 
   Signal newSignal(String step, Payload value) {
-    return new Signal(step, value, losses);
+    sent.add(new Signal(step, value, losses));
+    return sent.getLast();
   }
 
   void onSignalResult(Signal signal, boolean isAccepted) {
@@ -199,7 +201,8 @@ final class SagaChecker {
     for (Signal signal : accepted.keySet()) {
       List<Payload> values = valuesOf(signal.step());
       require(
-          values.stream().allMatch(signal.value()::equals),
+          values.stream()
+              .allMatch(value -> value.equals(signal.value()) || wasSentBeforeLoss(value)),
           Invariant.ACCEPTED_SIGNAL,
           signal.value() + " was accepted, but its step has " + values);
       require(
@@ -207,6 +210,12 @@ final class SagaChecker {
           Invariant.ACCEPTED_SIGNAL,
           signal.value() + " was accepted, but its step timed out");
     }
+  }
+
+  /** Its delivery may have been in flight while the failover freed its slot for another value. */
+  private boolean wasSentBeforeLoss(Payload value) {
+    return sent.stream()
+        .anyMatch(signal -> signal.losses() < losses && signal.value().equals(value));
   }
 
   private void checkAtomicity() {
