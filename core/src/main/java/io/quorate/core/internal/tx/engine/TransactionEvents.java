@@ -70,7 +70,8 @@ public final class TransactionEvents {
   void onNotReloaded(TxId tx) {
     if (log.head(tx).isEmpty()) {
       logger.error(
-          "transaction is no longer in the log tx={}; unless another coordinator has finished it, check its participants",
+          "transaction is no longer in the log tx={}; unless another coordinator has finished it,"
+              + " check its participants",
           tx);
       waiters.complete(tx, Views.unknown(tx), null);
     }

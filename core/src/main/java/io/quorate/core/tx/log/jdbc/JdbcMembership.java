@@ -131,14 +131,16 @@ final class JdbcMembership implements Membership {
   @Override
   public void send(long id, TxId tx, byte[] request) {
     update(
-        "insert into %s (shard, sender, id, tx, request) select ?, ?, ?, ?, ? where %s on conflict do nothing",
+        "insert into %s (shard, sender, id, tx, request) select ?, ?, ?, ?, ? where %s on conflict"
+            + " do nothing",
         shard, member.number(), id, tx.value(), request);
   }
 
   @Override
   public void respond(MessageId id, byte[] response) {
     update(
-        "update %s set response = ? where shard = ? and sender = ? and id = ? and response is null and %s",
+        "update %s set response = ? where shard = ? and sender = ? and id = ? and response is null"
+            + " and %s",
         response, shard, id.sender(), id.id());
   }
 
