@@ -15,14 +15,15 @@ import io.quorate.core.tx.codec.RecordFields;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,6 +52,35 @@ final class FactCodec {
 
   private FactCodec() {}
 
+  /** A {@code ByteArrayOutputStream} without its lock, which would be taken for every field. */
+  private static final class Buffer extends OutputStream {
+    private byte[] bytes = new byte[128];
+    private int size;
+
+    @Override
+    public void write(int value) {
+      reserve(1);
+      bytes[size++] = (byte) value;
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) {
+      reserve(length);
+      System.arraycopy(source, offset, bytes, size, length);
+      size += length;
+    }
+
+    private void reserve(int length) {
+      if (length > bytes.length - size) {
+        bytes = Arrays.copyOf(bytes, Math.max(2 * size, Math.addExact(size, length)));
+      }
+    }
+
+    byte[] toByteArray() {
+      return Arrays.copyOf(bytes, size);
+    }
+  }
+
   static byte[] encode(byte[] prefix, List<SagaFact> facts) {
     return encode(prefix, facts, null);
   }
@@ -69,7 +99,7 @@ final class FactCodec {
 
   private static byte[] encode(
       byte[] prefix, List<SagaFact> facts, @Nullable Map<String, String> tags) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(64);
+    Buffer bytes = new Buffer();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
       out.write(prefix);
       out.writeByte(FORMAT);

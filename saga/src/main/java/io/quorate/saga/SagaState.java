@@ -195,8 +195,9 @@ record SagaState<I>(
         return true;
       }
     }
-    return retired.values().stream()
-        .anyMatch(s -> s.kind() != StepKind.COMPENSATABLE && hasOrMayHaveEffect(s.name()));
+    return !retired.isEmpty()
+        && retired.values().stream()
+            .anyMatch(s -> s.kind() != StepKind.COMPENSATABLE && hasOrMayHaveEffect(s.name()));
   }
 
   /**
@@ -218,9 +219,11 @@ record SagaState<I>(
         return true;
       }
     }
-    return retired.values().stream()
-        .anyMatch(
-            s -> s.kind() != StepKind.COMPENSATABLE && step(s.name()).is(StepState.Status.DONE));
+    return !retired.isEmpty()
+        && retired.values().stream()
+            .anyMatch(
+                s ->
+                    s.kind() != StepKind.COMPENSATABLE && step(s.name()).is(StepState.Status.DONE));
   }
 
   private boolean hasOrMayHaveEffect(String name) {

@@ -142,35 +142,51 @@ final class SagaTransitionBuilder<I> {
   }
 
   private void start(String step, Call call) {
-    Map<String, Call> inFlight = new LinkedHashMap<>(state.inFlight());
-    inFlight.put(step, call);
-    Map<String, Instant> polls = new LinkedHashMap<>(state.polls());
-    polls.remove(step);
-    state = state.with(inFlight, state.lockWaits(), polls);
+    state =
+        state.with(
+            with(state.inFlight(), step, call), state.lockWaits(), without(state.polls(), step));
 
     effects.add(new Effect.Start(call));
   }
 
   /** The step's answer has come. */
   void answered(String step) {
-    Map<String, Call> inFlight = new LinkedHashMap<>(state.inFlight());
-    inFlight.remove(step);
-    state = state.with(inFlight, state.lockWaits(), state.polls());
+    state = state.with(without(state.inFlight(), step), state.lockWaits(), state.polls());
   }
 
   /** Stops waiting for the step's call, and cancels its next poll. */
   void forget(String step) {
     answered(step);
-    Map<String, Instant> polls = new LinkedHashMap<>(state.polls());
-    polls.remove(step);
-    state = state.with(state.inFlight(), state.lockWaits(), polls);
+    state = state.with(state.inFlight(), state.lockWaits(), without(state.polls(), step));
   }
 
   /** The same call is made again at that time. Not logged. */
   void pollAt(String step, Instant at) {
-    Map<String, Instant> polls = new LinkedHashMap<>(state.polls());
-    polls.put(step, at);
-    state = state.with(state.inFlight(), state.lockWaits(), polls);
+    state = state.with(state.inFlight(), state.lockWaits(), with(state.polls(), step, at));
+  }
+
+  /**
+   * Returns a copy with an entry, in insertion order. A sequential saga never needs a hash table.
+   */
+  private static <V> Map<String, V> with(Map<String, V> map, String step, V value) {
+    if (map.isEmpty()) {
+      return Map.of(step, value);
+    }
+    Map<String, V> copy = new LinkedHashMap<>(map);
+    copy.put(step, value);
+    return copy;
+  }
+
+  private static <V> Map<String, V> without(Map<String, V> map, String step) {
+    if (!map.containsKey(step)) {
+      return map;
+    }
+    if (map.size() == 1) {
+      return Map.of();
+    }
+    Map<String, V> copy = new LinkedHashMap<>(map);
+    copy.remove(step);
+    return copy;
   }
 
   /**
