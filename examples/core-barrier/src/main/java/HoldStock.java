@@ -12,6 +12,9 @@ import org.h2.jdbcx.JdbcDataSource;
 
 /** A stock service. Calls arrive twice, in the wrong order and from an old coordinator. */
 public class HoldStock {
+  /** A coordinator sends the same start time with every call of a transaction. */
+  private static final Instant STARTED = Instant.now();
+
   static final JdbcDataSource database = new JdbcDataSource();
   static final Barrier barrier = Barrier.h2();
 
@@ -54,7 +57,7 @@ public class HoldStock {
   /** What a coordinator sends. Its number, the epoch, is the fencing token. */
   static void call(Statement statement, String order, Phase phase, long epoch) throws Exception {
     var coordinator = new Epoch("shop-" + epoch, epoch);
-    var ref = new BranchRef(new TxId(order), "stock", phase, 1, coordinator, Instant.now());
+    var ref = new BranchRef(new TxId(order), "stock", phase, 1, coordinator, STARTED);
     String answer =
         switch (handle(ref)) {
           case Verdict.Ok ok -> "done";

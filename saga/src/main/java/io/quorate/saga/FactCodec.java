@@ -50,6 +50,11 @@ final class FactCodec {
    */
   private static final String KEPT_KEYS = "#keys";
 
+  /**
+   * Releases without namespaces would use the wrong keys, so a new tag makes them skip the saga.
+   */
+  private static final int BEGAN_IN_NAMESPACE = 20;
+
   private FactCodec() {}
 
   /** A {@code ByteArrayOutputStream} without its lock, which would be taken for every field. */
@@ -134,10 +139,7 @@ final class FactCodec {
 
   private static void write(DataOutputStream out, SagaFact fact) throws IOException {
     switch (fact) {
-      case SagaFact.Began began -> {
-        out.writeByte(1);
-        writeBegan(out, began);
-      }
+      case SagaFact.Began began -> writeBegan(out, began);
       case SagaFact.Traced(String trace) -> write(out, asResolution(trace));
       case SagaFact.Locked(String step) -> named(out, 2, step);
       case SagaFact.Tried(String step, Phase phase, int attempt, Instant at, String cause) -> {
@@ -247,9 +249,8 @@ final class FactCodec {
   private static SagaFact read(DataInputStream in) throws IOException, UnreadableHistoryException {
     int tag = in.readUnsignedByte();
     return switch (tag) {
-      case 1 ->
-          new SagaFact.Began(
-              bytes(in), instant(in), optionalInstant(in), durability(in), OutlineCodec.read(in));
+      case 1 -> readBegan(KeyNamespace.NONE, in);
+      case BEGAN_IN_NAMESPACE -> readBegan(text(in), in);
       case 2 -> new SagaFact.Locked(text(in));
       case 3 -> new SagaFact.Tried(text(in), phase(in), in.readInt(), instant(in), text(in));
       case 4 -> new SagaFact.Done(text(in), bytes(in));
@@ -274,7 +275,22 @@ final class FactCodec {
     };
   }
 
+  private static SagaFact readBegan(String namespace, DataInputStream in) throws IOException {
+    return new SagaFact.Began(
+        bytes(in),
+        instant(in),
+        optionalInstant(in),
+        durability(in),
+        OutlineCodec.read(in),
+        namespace);
+  }
+
   private static void writeBegan(DataOutputStream out, SagaFact.Began began) throws IOException {
+    if (began.namespace().isEmpty()) {
+      out.writeByte(1);
+    } else {
+      named(out, BEGAN_IN_NAMESPACE, began.namespace());
+    }
     bytes(out, began.input());
     instant(out, began.startedAt());
     optionalInstant(out, began.deadline());

@@ -1,6 +1,7 @@
 package io.quorate.saga;
 
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.TxId;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,11 @@ record Nesting<P, I>(String prefix, BiFunction<StepContext, P, I> mapper) {
   StepContext inside(StepContext outer) {
     NamedResults results = (NamedResults) outer;
     return new NamedResults() {
+      @Override
+      public TxId tx() {
+        return outer.tx();
+      }
+
       @Override
       public BranchRef branch() {
         return outer.branch();

@@ -271,6 +271,13 @@ public final class SagaBuilder<I> {
     }
     migrations.values().forEach(migration -> migration.check(id, shape));
     return new SagaDefinition<>(
-        id, input, shape, deadline, durability, migrations, new SagaTags<>(tags));
+        id,
+        input,
+        shape,
+        deadline,
+        durability,
+        migrations,
+        new SagaTags<>(tags),
+        KeyNamespace.NONE);
   }
 }

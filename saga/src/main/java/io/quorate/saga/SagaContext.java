@@ -1,6 +1,7 @@
 package io.quorate.saga;
 
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.TxId;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -15,5 +16,10 @@ record SagaContext(SagaState<?> state, BranchRef branch) implements Nesting.Name
   @Override
   public Optional<String> undoReason() {
     return Optional.ofNullable(state.ledger().undoing());
+  }
+
+  @Override
+  public TxId tx() {
+    return state.tx();
   }
 }

@@ -58,6 +58,7 @@ public final class SagaCoordinator implements AutoCloseable {
   private static final int INPUT_BYTES_MAX = LogRecord.BODY_BYTES_MAX - 1024;
 
   private final TransactionLog log;
+  private final List<SagaDefinition<?>> registered;
   private final RuntimeHandle runtime;
 
   private final Scheduler scheduler;
@@ -101,16 +102,18 @@ public final class SagaCoordinator implements AutoCloseable {
     if (relay != null) {
       relay.start();
     }
-    return new SagaCoordinator(log, runtime, scheduler, signals, relay);
+    return new SagaCoordinator(log, List.of(sagas), runtime, scheduler, signals, relay);
   }
 
   private SagaCoordinator(
       TransactionLog log,
+      List<SagaDefinition<?>> registered,
       RuntimeHandle runtime,
       Scheduler scheduler,
       Signals signals,
       @Nullable SignalRelay relay) {
     this.log = log;
+    this.registered = registered;
     this.runtime = runtime;
     this.scheduler = scheduler;
     this.signals = signals;
@@ -295,9 +298,7 @@ public final class SagaCoordinator implements AutoCloseable {
     }
     byte[] encoded = encode(saga, id, input);
     try {
-      joinable.append(
-          callersTransaction,
-          new SagaProtocol<>(saga).enlist(id, encoded, log.now(), StoredTrace.current()));
+      joinable.append(callersTransaction, firstRecord(saga, id, encoded, log.now()));
     } catch (SequenceConflictException exists) {
       TransactionReader.requireSame(
           saga.protocol(), id, joinable.readWithin(callersTransaction, id), encoded);
@@ -404,14 +405,24 @@ public final class SagaCoordinator implements AutoCloseable {
 
   private <I> CompletableFuture<Outcome<byte[]>> begin(
       SagaDefinition<I> saga, TxId id, byte[] encoded) {
-    return runtime.start(
-        saga.id(),
-        id,
-        encoded,
-        now -> new SagaProtocol<>(saga).enlist(id, encoded, now, StoredTrace.current()));
+    return runtime.start(saga.id(), id, encoded, now -> firstRecord(saga, id, encoded, now));
   }
 
-  private static <I> byte[] encode(SagaDefinition<I> saga, TxId id, I input) {
+  /**
+   * Follows the registered definition, as a local start does: the caller's copy may lack its
+   * namespace.
+   */
+  LogRecord firstRecord(SagaDefinition<?> saga, TxId id, byte[] input, Instant now) {
+    SagaDefinition<?> definition =
+        registered.stream().filter(each -> each.id().equals(saga.id())).findFirst().orElse(saga);
+    return new SagaProtocol<>(definition).enlist(id, input, now, StoredTrace.current());
+  }
+
+  Signals signals() {
+    return signals;
+  }
+
+  static <I> byte[] encode(SagaDefinition<I> saga, TxId id, I input) {
     requireNonNull(id, "id");
     byte[] encoded = saga.input().encode(requireNonNull(input, "input"));
     int bytesMax = INPUT_BYTES_MAX - (saga.tags().isEmpty() ? 0 : StoredTags.BYTES_MAX);

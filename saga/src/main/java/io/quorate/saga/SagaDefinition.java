@@ -37,6 +37,7 @@ public final class SagaDefinition<I> {
   private final Durability durability;
   private final Map<Integer, Migration<I>> migrations;
   private final SagaTags<I> tags;
+  private final String namespace;
 
   /** Kept because its signature is part of the released jars. */
   SagaDefinition(
@@ -46,7 +47,15 @@ public final class SagaDefinition<I> {
       @Nullable Duration deadline,
       Durability durability,
       Map<Integer, Migration<I>> migrations) {
-    this(id, input, shape, deadline, durability, migrations, new SagaTags<>(Map.of()));
+    this(
+        id,
+        input,
+        shape,
+        deadline,
+        durability,
+        migrations,
+        new SagaTags<>(Map.of()),
+        KeyNamespace.NONE);
   }
 
   SagaDefinition(
@@ -56,7 +65,8 @@ public final class SagaDefinition<I> {
       @Nullable Duration deadline,
       Durability durability,
       Map<Integer, Migration<I>> migrations,
-      SagaTags<I> tags) {
+      SagaTags<I> tags,
+      String namespace) {
     this.id = id;
     this.input = input;
     this.shape = shape;
@@ -64,6 +74,7 @@ public final class SagaDefinition<I> {
     this.durability = durability;
     this.migrations = Map.copyOf(migrations);
     this.tags = tags;
+    this.namespace = namespace;
   }
 
   /**
@@ -116,6 +127,26 @@ public final class SagaDefinition<I> {
     return durability;
   }
 
+  /**
+   * Returns a copy whose new sagas are known to participants as {@code namespace::id}, so that two
+   * applications can use the same ids. Everything else, including {@link StepContext#tx}, uses the
+   * plain id. A saga keeps the namespace with which it started, or the absence of one.
+   *
+   * @param namespace 1 to 40 letters, digits, dots, underscores or hyphens. Together with an id, it
+   *     must fit into 126 characters
+   */
+  public SagaDefinition<I> inNamespace(String namespace) {
+    return new SagaDefinition<>(
+        id,
+        input,
+        shape,
+        deadline,
+        durability,
+        migrations,
+        tags,
+        KeyNamespace.requireValid(namespace));
+  }
+
   /** Returns this definition as a pure state machine, for use by coordinators and the test kit. */
   public TransactionProtocol<?> protocol() {
     return new SagaProtocol<>(this);
@@ -152,15 +183,33 @@ public final class SagaDefinition<I> {
    */
   public SagaDefinition<I> withOptions(String name, UnaryOperator<Step<?, ?>> change) {
     return new SagaDefinition<>(
-        id, input, shape.with(id.toString(), name, change), deadline, durability, migrations, tags);
+        id,
+        input,
+        shape.with(id.toString(), name, change),
+        deadline,
+        durability,
+        migrations,
+        tags,
+        namespace);
   }
 
   /** Returns the definition of one saga, with a step for each of its recorded items. */
   SagaDefinition<I> expanded(Function<String, StepFlow> flows) {
     return shape.hasLists()
         ? new SagaDefinition<>(
-            id, input, shape.expanded(id.toString(), flows), deadline, durability, migrations, tags)
+            id,
+            input,
+            shape.expanded(id.toString(), flows),
+            deadline,
+            durability,
+            migrations,
+            tags,
+            namespace)
         : this;
+  }
+
+  String namespace() {
+    return namespace;
   }
 
   SagaTags<I> tags() {

@@ -43,13 +43,18 @@ sealed interface SagaFact {
     }
   }
 
-  /** It began; the first fact of every history. */
+  /**
+   * The first fact of every history.
+   *
+   * @param namespace qualifies the id in the keys of participants; empty for none
+   */
   record Began(
       byte[] input,
       Instant startedAt,
       @Nullable Instant deadline,
       Durability durability,
-      List<Outline> outline)
+      List<Outline> outline,
+      String namespace)
       implements SagaFact {
     public Began {
       outline = List.copyOf(outline);

@@ -262,7 +262,8 @@ record SagaLedger(
             began.startedAt(),
             began.deadline(),
             began.durability(),
-            migrated.outline());
+            migrated.outline(),
+            began.namespace());
     return new SagaLedger(
         now, migrated.to(), renamed, migrateFlows(migrated), undoing, resumed, ended);
   }

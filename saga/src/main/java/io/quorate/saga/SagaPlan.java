@@ -123,7 +123,8 @@ final class SagaPlan<I> {
     try {
       boolean runs =
           step.isSelected(
-              new SagaContext(state, state.nextCall(step.name(), Phase.TRY)), state.requireInput());
+              new SagaContext(state, state.forParticipant(state.nextCall(step.name(), Phase.TRY))),
+              state.requireInput());
       Optional<String> unused = runs ? step.lockFor(state.requireInput()) : Optional.empty();
       turn.note(new SagaFact.Selected(step.name(), runs));
       return runs;

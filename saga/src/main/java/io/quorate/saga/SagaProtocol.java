@@ -107,7 +107,7 @@ final class SagaProtocol<I>
   }
 
   private SagaTransitionBuilder<I> firstTurn(TxId tx, byte[] input, Epoch epoch, Instant now) {
-    Start<I> start = start(input, now);
+    Start<I> start = start(tx, input, now);
     SagaFact.Began began = start.began();
     SagaState<I> state =
         new SagaState<>(
@@ -136,7 +136,8 @@ final class SagaProtocol<I>
       SagaDefinition<I> definition, I input, SagaFact.Began began, List<SagaFact.Items> items) {}
 
   /** Rejects now what would make a step fail later, when the saga can no longer be rejected. */
-  private Start<I> start(byte[] input, Instant now) {
+  private Start<I> start(TxId tx, byte[] input, Instant now) {
+    TxId unusedKey = KeyNamespace.qualify(definition.namespace(), tx);
     I decoded = definition.input().decode(input);
     SagaDefinition<I> own = definition;
     List<SagaFact.Items> items = List.of();
@@ -154,7 +155,13 @@ final class SagaProtocol<I>
     return new Start<>(
         own,
         decoded,
-        new SagaFact.Began(input, now, deadline, definition.durability(), own.shape().outline()),
+        new SagaFact.Began(
+            input,
+            now,
+            deadline,
+            definition.durability(),
+            own.shape().outline(),
+            definition.namespace()),
         items);
   }
 
@@ -169,7 +176,7 @@ final class SagaProtocol<I>
 
   /** The same with the caller's trace, in which the coordinator then starts the saga. */
   LogRecord enlist(TxId tx, byte[] input, Instant now, Optional<String> trace) {
-    Start<I> start = start(input, now);
+    Start<I> start = start(tx, input, now);
     List<SagaFact> facts = new ArrayList<>(List.of(start.began()));
     facts.addAll(start.items());
     trace.map(SagaFact.Traced::new).ifPresent(facts::add);

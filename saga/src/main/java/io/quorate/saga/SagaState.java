@@ -105,7 +105,17 @@ record SagaState<I>(
    */
   BranchRef forParticipant(BranchRef ref) {
     String name = ledger.flow(ref.branch()).names().calledAs();
-    return name == null ? ref : renamed(ref, name);
+    String namespace = ledger.began().namespace();
+    if (name == null && namespace.isEmpty()) {
+      return ref;
+    }
+    return new BranchRef(
+        KeyNamespace.qualify(namespace, tx),
+        name == null ? ref.branch() : name,
+        ref.phase(),
+        ref.attempt(),
+        ref.epoch(),
+        ref.startedAt());
   }
 
   static BranchRef renamed(BranchRef ref, String name) {

@@ -156,7 +156,7 @@ final class Signals implements SignalPort {
       throw new IllegalArgumentException(
           "key: \"%.250s\" (expected: the StepContext.key() of a request)".formatted(key));
     }
-    TxId tx = new TxId(key.substring(0, step));
+    TxId tx = KeyNamespace.resolve(new TxId(key.substring(0, step)), this::namespaceOf);
     String name = key.substring(step + 1, key.lastIndexOf('/'));
     var reply = new SagaFact.Replied(name, phase, requireNonNull(verdict, "verdict"));
     if (store == null || (runtime().active().isPresent() && !isLeftToOthers(tx, name))) {
@@ -188,6 +188,16 @@ final class Signals implements SignalPort {
     store.putIfAbsent(
         tx, "#" + UUID.randomUUID(), SagaRequests.encodeReply(reply, named), Duration.ZERO);
     return true;
+  }
+
+  private String namespaceOf(TxId tx) {
+    List<LogRecord> history = log.read(tx);
+    boolean isSaga =
+        !history.isEmpty()
+            && ProtocolId.of(history.getFirst()).family().equals(SagaDefinition.FAMILY);
+    return ledgerOf(isSaga ? history.subList(0, 1) : List.of())
+        .map(ledger -> ledger.began().namespace())
+        .orElse(KeyNamespace.NONE);
   }
 
   /** A request for a saga that no replica can run would block its caller until it times out. */

@@ -16,7 +16,10 @@ public interface StepContext {
     return branch().tx();
   }
 
-  /** Returns the full reference to this call, to be passed on to participants. */
+  /**
+   * Returns the full reference to this call, to be passed on to participants. Its id includes the
+   * saga's {@linkplain SagaDefinition#inNamespace namespace}, and so do the keys.
+   */
   BranchRef branch();
 
   /**

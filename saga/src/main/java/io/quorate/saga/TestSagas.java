@@ -1,14 +1,20 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.UncommittedChange;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogFullException;
+import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.core.tx.runtime.RuntimeHandle;
 import io.quorate.core.tx.runtime.SteppedRuntime;
+import io.quorate.core.tx.runtime.TransactionReader;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +36,12 @@ import org.jspecify.annotations.Nullable;
 public final class TestSagas implements AutoCloseable {
 
   private final ManualPort port = new ManualPort();
+  private final MemoryLog log = new MemoryLog(port::now);
+  private final List<SagaDefinition<?>> definitions;
   private final SagaCoordinator coordinator;
 
   private TestSagas(SagaDefinition<?>[] sagas) {
-    MemoryLog log = new MemoryLog(port::now);
+    definitions = List.of(sagas);
     RuntimeConfig config = RuntimeConfig.defaults();
     Epoch epoch = log.acquire("test", config.lease());
     coordinator =
@@ -66,6 +74,63 @@ public final class TestSagas implements AutoCloseable {
   public <R> Outcome<SagaResults> signal(TxId id, Step<?, R> step, @Nullable R value) {
     coordinator.signal(id, step, value);
     return outcome(id);
+  }
+
+  /**
+   * For frameworks: makes the checks of {@link SagaCoordinator#startWithin}, and changes nothing
+   * yet.
+   *
+   * @param earlier the changes of the same local transaction
+   * @hidden
+   */
+  public <I> UncommittedChange prepareStart(
+      SagaDefinition<I> saga, TxId id, I input, List<UncommittedChange> earlier) {
+    if (definitions.stream().noneMatch(each -> each.id().equals(saga.id()))) {
+      throw new IllegalArgumentException(
+          "saga: " + saga.id() + " (expected: a registered definition)");
+    }
+    byte[] encoded = SagaCoordinator.encode(saga, id, input);
+    LogRecord begin = coordinator.firstRecord(saga, id, encoded, now());
+    List<LogRecord> history = read(id, earlier);
+    if (!history.isEmpty()) {
+      TransactionReader.requireSame(saga.protocol(), id, history, encoded);
+    }
+    return new UncommittedChange(
+        id, List.of(begin), Map.of(), () -> run(saga, id, saga.input().decode(encoded)));
+  }
+
+  /**
+   * For frameworks: the same as {@link #prepareStart} for {@link SagaCoordinator#signalWithin}.
+   *
+   * @hidden
+   */
+  public <R> UncommittedChange prepareSignal(
+      TxId id, Step<?, R> step, @Nullable R value, List<UncommittedChange> earlier) {
+    SagaFact.Signaled signal =
+        coordinator.signals().create(step.name(), step.codec().encode(value), "", "");
+    AddressedSignal target =
+        AddressedSignal.of(id, read(id, earlier), definitions, signal, step.codec());
+    Map<String, byte[]> slots = new HashMap<>();
+    if (target.isNew()) {
+      earlier.stream()
+          .filter(change -> change.id().equals(id))
+          .forEach(change -> slots.putAll(change.slots()));
+      byte[] unused =
+          target.requireWon(slots.computeIfAbsent(target.slot(), slot -> target.offer(now())));
+    }
+    return new UncommittedChange(
+        id, List.of(), slots, () -> coordinator.signals().send(id, signal, step.codec()));
+  }
+
+  private List<LogRecord> read(TxId id, List<UncommittedChange> uncommitted) {
+    List<LogRecord> history = log.read(id);
+    return history.isEmpty()
+        ? uncommitted.stream()
+            .filter(change -> change.id().equals(id))
+            .flatMap(change -> change.begin().stream())
+            .limit(1)
+            .toList()
+        : history;
   }
 
   /** Advances the clock, and fires each timer on the way at its exact time. */

@@ -32,8 +32,9 @@ class FactCodecTest {
     List<SagaFact> facts =
         new ArrayList<>(
             List.of(
-                new SagaFact.Began(new byte[] {1, 2}, AT, null, Durability.EVERY_STEP, OUTLINE),
-                new SagaFact.Began(new byte[0], AT, AT, Durability.START_DURABLE, List.of()),
+                new SagaFact.Began(new byte[] {1, 2}, AT, null, Durability.EVERY_STEP, OUTLINE, ""),
+                new SagaFact.Began(
+                    new byte[0], AT, AT, Durability.START_DURABLE, List.of(), "orders"),
                 new SagaFact.Locked("a"),
                 new SagaFact.Selected("a", false),
                 new SagaFact.Waiting("a", AT),

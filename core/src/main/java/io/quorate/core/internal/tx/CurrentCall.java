@@ -2,6 +2,7 @@ package io.quorate.core.internal.tx;
 
 import io.quorate.core.tx.BranchRef;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,17 @@ public final class CurrentCall {
     }
   }
 
+  /** Runs code as if the thread ran no call. */
+  public static <T extends @Nullable Object> T suspend(Supplier<T> code) {
+    CurrentCall outer = RUNNING.get();
+    RUNNING.remove();
+    try {
+      return code.get();
+    } finally {
+      RUNNING.set(outer);
+    }
+  }
+
   /** Returns the current call, or {@code null} if the thread runs none. */
   public static @Nullable CurrentCall get() {
     return RUNNING.get();
@@ -40,7 +52,7 @@ public final class CurrentCall {
   }
 
   /** Returns the interceptors' state for this attempt, which is the first value offered. */
-  public Object attach(Object initial) {
+  public synchronized Object attach(Object initial) {
     if (attachment == null) {
       attachment = initial;
     }

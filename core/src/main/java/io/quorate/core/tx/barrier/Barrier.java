@@ -14,10 +14,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes a participant idempotent: its work takes effect at most once per branch and phase, even if
@@ -49,6 +53,7 @@ public final class Barrier {
   /** The default table name. */
   public static final String TABLE = "tx_barrier";
 
+  private static final Logger LOG = LoggerFactory.getLogger(Barrier.class);
   private static final Retry RETRY =
       Retry.exponential(Duration.ofMillis(2), Duration.ofMillis(200)).attempts(12);
 
@@ -430,6 +435,7 @@ public final class Barrier {
   /** The answer to a call that does not run. */
   private BarrierResult<byte[]> judge(Connection connection, BranchRef ref, BranchRow row)
       throws SQLException {
+    warnOfSharedId(ref, row);
     if (ref.epoch().number() < row.epoch()) {
       return new BarrierResult.StaleEpoch<>(row.epoch());
     }
@@ -472,6 +478,19 @@ public final class Barrier {
               "state of %s#%s: %d (expected: 1..5, or the release that wrote it)"
                   .formatted(ref.tx(), ref.branch(), row.state()));
     };
+  }
+
+  /**
+   * Only a warning, because a caller that builds its own references may not keep the start time.
+   */
+  private static void warnOfSharedId(BranchRef ref, BranchRow row) {
+    if (row.startedMicros() != BranchRows.micros(ref.startedAt())) {
+      LOG.warn(
+          "id used by two transactions key={} started={} first={}: this call gets the result of the first; give each application its own id namespace",
+          ref.key(),
+          ref.startedAt(),
+          Instant.EPOCH.plus(row.startedMicros(), ChronoUnit.MICROS));
+    }
   }
 
   /** With autocommit on, a message that began a transaction may have left it open. */

@@ -48,7 +48,11 @@ final class BranchRows {
     insert = dialect.insert(table);
     insertAndMark = dialect.insertAndMark(table);
     delete = "delete from " + table + branch;
-    select = "select state, epoch, try_result, end_result from " + table + branch + " for update";
+    select =
+        "select state, epoch, try_result, end_result, started from "
+            + table
+            + branch
+            + " for update";
     move =
         "update " + table + " set state = ?, epoch = ?" + branch + " and state = 1 and epoch <= ?";
     raiseEpoch = "update " + table + " set epoch = ?" + branch;
@@ -157,6 +161,7 @@ final class BranchRows {
                 new BranchRow(
                     row.getInt(1),
                     row.getLong(2),
+                    row.getLong(5),
                     orEmpty(row.getBytes(3)),
                     orEmpty(row.getBytes(4))))
             : Optional.empty();

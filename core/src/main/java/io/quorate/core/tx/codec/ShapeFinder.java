@@ -8,6 +8,7 @@ import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.AnnotatedWildcardType;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Finds the shape of a type, all the way down, or says which part has none. The only reflection in
@@ -102,6 +104,8 @@ final class ShapeFinder {
     boolean generic = type.getTypeParameters().length > 0;
     if (type.isRecord() && !generic) {
       return ofRecord(type, path);
+    } else if (isDataClass(type) && !generic) {
+      return ofDataClass(type, path);
     } else if (type.isEnum()) {
       return Variants.EnumShape.of(type);
     } else if (type.isInterface() && type.isSealed() && !generic) {
@@ -118,7 +122,7 @@ final class ShapeFinder {
       String tag = permitted.getSimpleName();
       if (permitted.isInterface() && permitted.isSealed()) {
         addVariants(permitted, shape, path);
-      } else if (!permitted.isRecord() && !permitted.isEnum()) {
+      } else if (!permitted.isRecord() && !permitted.isEnum() && !isDataClass(permitted)) {
         throw new UnsupportedPayloadException(
             path, permitted.getTypeName(), "a sealed interface may permit records and enums");
       } else {
@@ -139,7 +143,9 @@ final class ShapeFinder {
 
   private Shape ofRecord(Class<?> type, String path) {
     RecordComponent[] declared = type.getRecordComponents();
-    RecordShape shape = new RecordShape(type, constructor(type, declared, path));
+    RecordShape shape =
+        new RecordShape(
+            type, constructor(type, Arrays.stream(declared).map(RecordComponent::getType), path));
     met.put(type, shape);
     List<RecordShape.Component> components = new ArrayList<>();
     for (RecordComponent component : declared) {
@@ -148,6 +154,37 @@ final class ShapeFinder {
       Shape of = ofType(component.getAnnotatedType(), nullable, path + shown);
       MethodHandle accessor = accessor(component.getAccessor(), type, path);
       components.add(new RecordShape.Component(component.getName(), shown, accessor, of));
+    }
+    shape.complete(components);
+    return shape;
+  }
+
+  private static boolean isDataClass(Class<?> type) {
+    return !KotlinDataClasses.properties(type).isEmpty();
+  }
+
+  /**
+   * Nullability is not visible to reflection, but the constructor rejects a null that is not
+   * allowed.
+   */
+  private Shape ofDataClass(Class<?> type, String path) {
+    List<Field> properties = KotlinDataClasses.properties(type);
+    RecordShape shape =
+        new RecordShape(type, constructor(type, properties.stream().map(Field::getType), path));
+    met.put(type, shape);
+    List<RecordShape.Component> components = new ArrayList<>();
+    for (Field property : properties) {
+      String shown = "." + property.getName();
+      boolean nullable = !property.getType().isPrimitive() && property.getType() != Optional.class;
+      Shape of = ofType(property.getAnnotatedType(), nullable, path + shown);
+      try {
+        property.trySetAccessible();
+        MethodHandle getter =
+            LOOKUP.unreflectGetter(property).asType(MethodType.genericMethodType(1));
+        components.add(new RecordShape.Component(property.getName(), shown, getter, of));
+      } catch (IllegalAccessException closed) {
+        throw closed(type, path);
+      }
     }
     shape.complete(components);
     return shape;
@@ -162,10 +199,8 @@ final class ShapeFinder {
     }
   }
 
-  private static MethodHandle constructor(
-      Class<?> type, RecordComponent[] components, String path) {
-    Class<?>[] types =
-        Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+  private static MethodHandle constructor(Class<?> type, Stream<Class<?>> parameters, String path) {
+    Class<?>[] types = parameters.toArray(Class<?>[]::new);
     try {
       Constructor<?> canonical = type.getDeclaredConstructor(types);
       canonical.trySetAccessible();
@@ -219,6 +254,6 @@ final class ShapeFinder {
     } else if (type == Object.class || type.isInterface()) {
       return "use a sealed interface of records";
     }
-    return "use a record, or a codec of your own: Codec.of(name, encode, decode)";
+    return "use a record, or a codec of your own: Codec.of(name, encode, decode), or JacksonCodecs.of(mapper, type) for a POJO";
   }
 }

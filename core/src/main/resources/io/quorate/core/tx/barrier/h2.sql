@@ -11,8 +11,8 @@ create table if not exists ${table} (
   state smallint not null,
   epoch bigint not null,
   started bigint not null,
-  try_result blob,
-  end_result blob,
+  try_result binary large object,
+  end_result binary large object,
   at timestamp with time zone default current_timestamp not null,
   primary key (tx, branch)
 );

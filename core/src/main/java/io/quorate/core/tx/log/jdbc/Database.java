@@ -1,5 +1,6 @@
 package io.quorate.core.tx.log.jdbc;
 
+import io.quorate.core.internal.DetachedThreads;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.log.LogUnavailableException;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * Borrows connections, retries while the database is unavailable, and keeps callers' interrupts
  * from connections: work runs on threads of its own, because an interrupt closes the socket a
  * virtual thread reads from, and H2's files. They are platform threads, so that steps which occupy
- * all carriers of virtual ones do not delay the lease.
+ * all carriers of virtual ones do not delay the lease. They inherit no thread-locals, by which a
+ * routing data source would choose the caller's database.
  */
 final class Database implements AutoCloseable {
 
@@ -50,11 +52,11 @@ final class Database implements AutoCloseable {
   private final PoolWait pool;
   private final ExecutorService threads =
       Executors.newCachedThreadPool(
-          Thread.ofPlatform().daemon().name("quorate-jdbc-", 0).factory());
+          DetachedThreads.of(Thread.ofPlatform().daemon().name("quorate-jdbc-", 0)));
 
   private final ExecutorService updates =
       Executors.newThreadPerTaskExecutor(
-          Thread.ofPlatform().daemon().name("quorate-jdbc-clock").factory());
+          DetachedThreads.of(Thread.ofPlatform().daemon().name("quorate-jdbc-clock")));
 
   /** Bounds the threads that work for callers. The lease and the clock do not wait behind those. */
   private final Semaphore callers = new Semaphore(CALLERS_MAX, true);

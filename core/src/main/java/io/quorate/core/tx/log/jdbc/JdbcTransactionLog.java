@@ -2,6 +2,7 @@ package io.quorate.core.tx.log.jdbc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.DerivedPool;
 import io.quorate.core.internal.tx.LogSearch;
 import io.quorate.core.internal.tx.Membership;
 import io.quorate.core.internal.tx.SharedLog;
@@ -104,6 +105,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private final TableNames names;
   private final ExclusiveEpochs exclusive;
   private final RewindGuard guard;
+  private final JoinGuard joinGuard;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private JdbcTransactionLog(
@@ -127,6 +129,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
             new WriterSession(config.shard(), names, database, tables, clock));
     this.dialect = dialect;
     this.guard = new RewindGuard(config, dialect, names, database);
+    this.joinGuard = new JoinGuard(dialect, database, guard.detector());
     this.exclusive =
         new ExclusiveEpochs(config.shard(), names, database, timeouts, leases, clock, queue, guard);
     this.group = new ReplicaGroup(config.shard(), names, database, leases, clock, queue, guard);
@@ -225,6 +228,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
         }
       }
     }
+    joinGuard.open(connection);
     return clock.read(connection);
   }
 
@@ -348,12 +352,14 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
    * @throws IllegalArgumentException if {@code begin} or the connection does not meet these
    *     conditions
    * @throws SequenceConflictException if the ID is already in use; nothing was written
-   * @throws SQLException if the application's transaction failed
+   * @throws SQLException if the application's transaction failed, or runs on another database, even
+   *     one with a copy of the log
    */
   @Override
   public void append(Connection callersTransaction, LogRecord begin)
       throws SQLException, SequenceConflictException {
     requireJoinable(callersTransaction, begin);
+    joinGuard.require(callersTransaction);
     joinedBegin.insert(callersTransaction, begin, 0, now());
   }
 
@@ -406,12 +412,14 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
 
   @Override
   public List<LogRecord> readWithin(Connection callersTransaction, TxId tx) throws SQLException {
+    joinGuard.require(callersTransaction);
     return queries.read(callersTransaction, tx);
   }
 
   @Override
   public boolean borrowsFrom(DataSource pool) {
-    return config.dataSource().equals(pool);
+    return config.dataSource().equals(pool)
+        || (config.dataSource() instanceof DerivedPool copy && copy.origin().equals(pool));
   }
 
   @Override

@@ -37,7 +37,7 @@ create table if not exists ${prefix}log (
   due numeric(28, 9),
   locks clob,
   epoch bigint not null,
-  body blob not null,
+  body binary large object not null,
   primary key (shard, tx, seq)
 );
 

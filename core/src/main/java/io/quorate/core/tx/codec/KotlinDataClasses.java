@@ -1,0 +1,42 @@
+package io.quorate.core.tx.codec;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Recognizes Kotlin's data classes without its reflection library. The properties of the primary
+ * constructor are the first fields of the class, and each has a {@code componentN} method.
+ */
+final class KotlinDataClasses {
+  private KotlinDataClasses() {}
+
+  /** Returns the properties of a data class in order, or none for any other class. */
+  static List<Field> properties(Class<?> type) {
+    if (Arrays.stream(type.getAnnotations())
+        .noneMatch(each -> each.annotationType().getName().equals("kotlin.Metadata"))) {
+      return List.of();
+    }
+    // A suffix marks an internal property, or one whose type is a value class.
+    long count =
+        Arrays.stream(type.getDeclaredMethods())
+            .filter(
+                method ->
+                    !method.isSynthetic() && method.getName().matches("component\\d+([$-].*)?"))
+            .count();
+    List<Field> fields =
+        Arrays.stream(type.getDeclaredFields())
+            .filter(field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic())
+            .limit(count)
+            .toList();
+    Object[] types = fields.stream().map(Field::getType).toArray();
+    boolean isCopied =
+        Arrays.stream(type.getDeclaredMethods())
+            .anyMatch(
+                method ->
+                    method.getName().matches("copy([$-].*)?")
+                        && Arrays.equals(method.getParameterTypes(), types));
+    return isCopied ? fields : List.of();
+  }
+}

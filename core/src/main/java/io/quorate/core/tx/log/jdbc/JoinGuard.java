@@ -1,0 +1,69 @@
+package io.quorate.core.tx.log.jdbc;
+
+import io.quorate.core.internal.tx.ForeignConnectionException;
+import io.quorate.core.internal.tx.RewindDetector;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that an application's connection leads to the database that this log polls. Thread-safe.
+ *
+ * <p>Nothing in the tables can show that, because a restored dump or a cloned server has the same
+ * contents. A PostgreSQL server is recognized by its start time instead, and H2 by its path.
+ */
+final class JoinGuard {
+  private record Location(String server, String database) {
+    @Override
+    public String toString() {
+      return "database " + database + (server.isEmpty() ? "" : " of server " + server);
+    }
+  }
+
+  private final Database database;
+  private final RewindDetector detector;
+  private final String select;
+  private volatile @Nullable Location known;
+
+  JoinGuard(JdbcDialect dialect, Database database, RewindDetector detector) {
+    this.database = database;
+    this.detector = detector;
+    select =
+        switch (dialect) {
+          case POSTGRESQL ->
+              "select extract(epoch from pg_postmaster_start_time())::text, current_database()";
+          case H2 -> "select database_path(), current_catalog";
+        };
+  }
+
+  /** Notes the log's location when it is opened, so that joining needs no second connection. */
+  void open(Connection own) throws SQLException {
+    known = read(own);
+  }
+
+  /**
+   * Throws {@link ForeignConnectionException} for another database; the transaction stays usable.
+   */
+  void require(Connection callers) throws SQLException {
+    Location actual = read(callers);
+    String polled = detector.baseline().highest().server();
+    if (actual.equals(known) && (polled.isEmpty() || polled.startsWith(actual.server()))) {
+      return;
+    }
+    // The server may have restarted or failed over.
+    Location current = database.query("location", this::read);
+    known = current;
+    if (!actual.equals(current)) {
+      throw new ForeignConnectionException(actual.toString(), current.toString());
+    }
+  }
+
+  private Location read(Connection connection) throws SQLException {
+    return Statements.query(
+            connection,
+            select,
+            row -> new Location(Objects.toString(row.getString(1), ""), row.getString(2)))
+        .getFirst();
+  }
+}
