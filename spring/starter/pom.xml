@@ -110,6 +110,32 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-webclient</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.github.openfeign</groupId>
+      <artifactId>feign-core</artifactId>
+      <version>13.6</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
@@ -232,8 +258,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.zaxxer</groupId>
-      <artifactId>HikariCP</artifactId>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-validation</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -319,7 +345,6 @@
               <ignoredUnusedDeclaredDependencies combine.children="append">
                 <!-- Found by name while running. -->
                 <ignored>com.h2database:h2</ignored>
-                <ignored>com.zaxxer:HikariCP</ignored>
                 <ignored>io.micrometer:micrometer-tracing-bridge-otel</ignored>
                 <ignored>org.slf4j:jcl-over-slf4j</ignored>
                 <ignored>org.springframework.boot:*</ignored>

@@ -41,6 +41,14 @@ record Allowance(String rule, String where, String why) {
               "a framework's HTTP client and proxies have no argument for the running step"),
           new Allowance(
               "thread-locals",
+              "io.quorate.spring.internal.client.ServiceCall",
+              "Spring's request factories have no argument for the running step"),
+          new Allowance(
+              "thread-locals",
+              "io.quorate.spring.internal.SpringTransactions",
+              "Spring binds its transactions to threads"),
+          new Allowance(
+              "thread-locals",
               "io.quorate.twopc.jta.JtaTransactions",
               "Jakarta Transactions gives a transaction to a thread: its methods have no argument"),
           new Allowance(

@@ -12,7 +12,8 @@ import org.springframework.context.annotation.Import;
 /**
  * Runs a test context's sagas on {@link TestSagas}: the production engine with an in-memory log of
  * its own and a clock that the test advances. The context gets the beans {@link TestSagas}, {@link
- * Sagas} and, if {@code quorate-testkit} is present, {@link SagaCrashPoints}.
+ * Sagas}, {@link SagaTester} and, if {@code quorate-testkit} is present, {@link SagaCrashPoints}.
+ * The other coordinators keep the real log.
  *
  * <p>Add it to a {@code SpringBootTest} or to any slice. With {@code SpringJUnitConfig} and only
  * the class that defines the sagas, a test needs neither a database nor a web server.

@@ -4,11 +4,13 @@ import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.barrier.Barrier;
+import io.quorate.spring.internal.StarterHints;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * Makes a bean's method a participant in sagas and TCC. The method and the {@link Barrier} run in
@@ -28,6 +30,8 @@ import java.lang.annotation.Target;
  *
  * <p>Any exception rolls the transaction back, and so does a {@code ResponseEntity} other than 2xx.
  * A {@link Refusal} of a try is stored and thrown to duplicates too; Spring MVC renders it as 409.
+ * Whatever the application's filters and exception handlers do, a request gets 2xx only if the
+ * barrier has committed or replayed it.
  *
  * <p>The method starts the transaction, so its caller must not have one. As with {@code
  * Transactional}, a call from within the same object bypasses the annotation.
@@ -35,10 +39,20 @@ import java.lang.annotation.Target;
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
+@Reflective(StarterHints.OfBranch.class)
 public @interface Branch {
   /**
    * Returns the phase that the method serves. Every action of a saga, including its pivot, is a
    * {@code TRY}, and a compensation is a {@code CANCEL}. Calls for another phase are rejected.
    */
   Phase value();
+
+  /** Returns the exceptions, including their subclasses, that count as a {@link Refusal}. */
+  Class<? extends Exception>[] refuseOn() default {};
+
+  /**
+   * Returns the name of the transaction manager, whose database then holds the barrier's tables.
+   * The default is the primary one. Changes to any other database are not part of the transaction.
+   */
+  String transactionManager() default "";
 }

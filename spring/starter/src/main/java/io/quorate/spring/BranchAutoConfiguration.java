@@ -3,6 +3,12 @@ package io.quorate.spring;
 import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.core.tx.barrier.Barrier;
+import io.quorate.saga.TestSagas;
+import io.quorate.spring.internal.Databases;
+import io.quorate.spring.internal.SetupException;
+import io.quorate.spring.internal.branch.BranchMethods;
+import io.quorate.spring.internal.branch.BranchRunners;
+import io.quorate.spring.internal.branch.MvcBranches;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -10,29 +16,27 @@ import java.util.Locale;
 import javax.sql.DataSource;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.config.AopConfigUtils;
-import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.Ordered;
 import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.servlet.DispatcherServlet;
 
 /**
@@ -50,6 +54,11 @@ public final class BranchAutoConfiguration {
   @ConditionalOnMissingBean
   @DependsOnDatabaseInitialization
   Barrier quorateBarrier(DataSource dataSource, QuorateProperties properties) throws SQLException {
+    return open(dataSource, properties);
+  }
+
+  private static Barrier open(DataSource dataSource, QuorateProperties properties)
+      throws SQLException {
     String product = Databases.product(dataSource);
     String table = properties.barrier().table();
     Barrier barrier = StrictBinding.validated("quorate.barrier", () -> barrier(product, table));
@@ -91,24 +100,22 @@ public final class BranchAutoConfiguration {
     };
   }
 
+  /** The clock of {@link TestSagas} is in the past, so a cleanup would make its sagas too old. */
   @Bean
   @Lazy
-  BarrierCleanup quorateBarrierCleanup(
-      Barrier barrier, DataSource dataSource, QuorateProperties properties) {
-    return new BarrierCleanup(
-        barrier, Databases.target(dataSource), properties.barrier().retention());
-  }
-
-  @Bean
-  @Lazy
-  @DependsOn("quorateBarrierCleanup")
-  BranchRunner quorateBranchRunner(
-      Barrier barrier,
-      DataSource dataSource,
-      PlatformTransactionManager manager,
-      BeanFactory beans) {
-    return new BranchRunner(
-        barrier, Databases.target(dataSource), manager, new StoredResults(beans));
+  @DependsOnDatabaseInitialization
+  BranchRunners quorateBranchRunners(ListableBeanFactory beans, QuorateProperties properties) {
+    boolean isTest = beans.getBeanNamesForType(TestSagas.class).length > 0;
+    return new BranchRunners(
+        beans,
+        dataSource -> {
+          try {
+            return open(dataSource, properties);
+          } catch (SQLException failed) {
+            throw new UncategorizedSQLException("opening the barrier", null, failed);
+          }
+        },
+        isTest ? null : properties.barrier().retention());
   }
 
   /** The advisor needs an auto-proxy creator, even if the application has turned AOP off. */
@@ -125,27 +132,14 @@ public final class BranchAutoConfiguration {
   static final class OfProxies {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static BranchMethods quorateBranchMethods(ObjectProvider<BranchRunner> runner) {
-      return new BranchMethods(runner);
+    static BranchMethods quorateBranchMethods(ObjectProvider<BranchRunners> runners) {
+      return new BranchMethods(runners);
     }
 
-    /** Runs inside method security, which must see duplicates too, and outside transactions. */
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static Advisor quorateBranchAdvisor(
-        BranchMethods methods,
-        ObjectProvider<BranchRunner> runner,
-        ObjectProvider<BranchInterceptor.Request> request) {
-      var advisor =
-          new DefaultPointcutAdvisor(
-              new AnnotationMatchingPointcut(null, Branch.class, true),
-              new BranchInterceptor(
-                  methods,
-                  SingletonSupplier.of(runner::getObject),
-                  SingletonSupplier.of(
-                      () -> request.getIfAvailable(() -> BranchInterceptor.Request.NONE))));
-      advisor.setOrder(Ordered.LOWEST_PRECEDENCE - 1);
-      return advisor;
+    static Advisor quorateBranchAdvisor(BranchMethods methods, BeanFactory beans) {
+      return methods.advisor(beans);
     }
   }
 
@@ -154,8 +148,13 @@ public final class BranchAutoConfiguration {
   @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
   static final class OfMvc {
     @Bean
-    MvcBranches quorateMvcBranches() {
-      return new MvcBranches();
+    MvcBranches quorateMvcBranches(ConfigurableListableBeanFactory beans, BranchMethods methods) {
+      return new MvcBranches(beans, methods);
+    }
+
+    @Bean
+    FilterRegistrationBean<?> quorateBranchFilter(MvcBranches branches) {
+      return branches.filter();
     }
   }
 }

@@ -2,32 +2,38 @@ package io.quorate.spring;
 
 import io.quorate.registry.Registry;
 import io.quorate.resilience.Policy;
-import java.util.List;
+import io.quorate.spring.internal.client.ClientBeans;
+import io.quorate.spring.internal.client.ClientKind;
+import io.quorate.spring.internal.client.FeignSteps;
+import io.quorate.spring.internal.client.RegistryLocator;
+import io.quorate.spring.internal.client.ServiceInterceptor;
+import io.quorate.spring.internal.client.WebClientSteps;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.restclient.RestClientCustomizer;
+import org.springframework.boot.webclient.WebClientCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.client.RestClient;
 
 /**
- * Adds the interceptor {@code quorateClientInterceptor} to every {@code RestClient.Builder} bean,
- * and to the HTTP service groups of Spring Boot 4.
+ * Lets {@code RestClient}, {@code RestTemplate}, {@code WebClient} and Feign take part in steps.
+ * The interceptor {@code quorateClientInterceptor} of the first also resolves names and applies
+ * policies.
  */
 @AutoConfiguration(
     after = ResilienceAutoConfiguration.class,
     afterName = "io.quorate.registry.spring.RegistryAutoConfiguration")
 @ConditionalOnClass(RestClient.class)
 public final class ClientAutoConfiguration {
-  private static final String INTERCEPTOR = "quorateClientInterceptor";
+  private static final String INTERCEPTOR = ClientBeans.INTERCEPTOR;
 
   /** Creates the auto-configuration. Spring Boot calls this; applications need not. */
   public ClientAutoConfiguration() {}
@@ -38,43 +44,43 @@ public final class ClientAutoConfiguration {
   ClientHttpRequestInterceptor quorateClientInterceptor(
       ObjectProvider<ServiceInterceptor.Locator> locator,
       ObjectProvider<ServiceInterceptor.Guard> guard) {
-    ServiceInterceptor.Locator noRegistry = url -> List.of();
-    ServiceInterceptor.Guard noPolicy = (service, isInStep, isIdempotent, call) -> call.call();
+
     return new ServiceInterceptor(
-        SingletonSupplier.of(() -> locator.getIfAvailable(() -> noRegistry)),
-        SingletonSupplier.of(() -> guard.getIfAvailable(() -> noPolicy)));
+        SingletonSupplier.of(() -> locator.getIfAvailable(() -> ServiceInterceptor.Locator.NONE)),
+        SingletonSupplier.of(() -> guard.getIfAvailable(() -> ServiceInterceptor.Guard.NONE)));
   }
 
   @Bean
-  @ConditionalOnBooleanProperty(name = "quorate.clients.enabled", matchIfMissing = true)
-  static BeanPostProcessor quorateRestClientBuilders(BeanFactory beans) {
-    return new BeanPostProcessor() {
-      @Override
-      public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof RestClient.Builder builder) {
-          addLast(builder, beans);
-        }
-        return bean;
-      }
-    };
+  static ClientBeans quorateClientBeans(BeanFactory beans, Environment environment) {
+    return new ClientBeans(beans, environment);
   }
 
-  private static void addLast(RestClient.Builder builder, BeanFactory beans) {
-    var interceptor = beans.getBean(INTERCEPTOR, ClientHttpRequestInterceptor.class);
-    builder.requestInterceptors(
-        all -> {
-          all.remove(interceptor);
-          all.add(interceptor);
-        });
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "feign.Capability")
+  static final class OfFeign {
+    @Bean
+    FeignSteps quorateFeignCapability(Environment environment) {
+      return new FeignSteps(ClientKind.FEIGN.isEnabled(environment));
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(WebClientCustomizer.class)
+  static final class OfReactiveServiceGroups {
+    @Bean
+    WebClientCustomizer quorateWebClientCustomizer(Environment environment) {
+      return ClientKind.WEB_CLIENT.isEnabled(environment) ? WebClientSteps::adapt : builder -> {};
+    }
   }
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(RestClientCustomizer.class)
-  @ConditionalOnBooleanProperty(name = "quorate.clients.enabled", matchIfMissing = true)
   static final class OfServiceGroups {
     @Bean
-    RestClientCustomizer quorateRestClientCustomizer(BeanFactory beans) {
-      return builder -> addLast(builder, beans);
+    RestClientCustomizer quorateRestClientCustomizer(BeanFactory beans, Environment environment) {
+      return ClientKind.REST_CLIENT.isEnabled(environment)
+          ? builder -> ClientBeans.addLast(builder, beans)
+          : builder -> {};
     }
   }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.resilience.Policy;
 import io.quorate.resilience.PolicyConfig;
+import io.quorate.spring.internal.client.ServiceInterceptor;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,6 +4,7 @@ import io.quorate.core.internal.tx.HttpVerdicts;
 import io.quorate.core.internal.tx.console.ConsoleRequest;
 import io.quorate.core.internal.tx.console.ConsoleResponse;
 import io.quorate.core.tx.remote.http.TxConsole;
+import io.quorate.spring.internal.branch.MvcBranches;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;

@@ -14,6 +14,11 @@ import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.TestSagas;
+import io.quorate.spring.internal.Databases;
+import io.quorate.spring.internal.LogPool;
+import io.quorate.spring.internal.LogSources;
+import io.quorate.spring.internal.SetupException;
+import io.quorate.spring.internal.SpringTransactions;
 import io.quorate.tcc.TccConfig;
 import io.quorate.tcc.TccCoordinator;
 import io.quorate.twopc.TwoPhaseConfig;
@@ -22,6 +27,7 @@ import io.quorate.twopc.jta.JtaTransactions;
 import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -45,7 +51,6 @@ import org.springframework.util.function.SingletonSupplier;
  */
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
 @ConditionalOnClass(DataSourceUtils.class)
-@ConditionalOnMissingBean(TestSagas.class)
 public final class CoordinatorAutoConfiguration {
   /** Creates the auto-configuration. Spring Boot calls this; applications need not. */
   public CoordinatorAutoConfiguration() {}
@@ -56,23 +61,49 @@ public final class CoordinatorAutoConfiguration {
     return new CoordinatorLifecycle();
   }
 
+  @Bean
+  static SpringTransactions quorateSpringTransactions() {
+    return new SpringTransactions();
+  }
+
+  @Bean
+  LogSources quorateLogSources(
+      @LogDataSource ObjectProvider<DataSource> qualified, BeanFactory beans) {
+    return new LogSources(qualified, beans);
+  }
+
+  @Bean
+  @Lazy
+  LogPool quorateLogPool(LogSources sources, QuorateProperties properties) {
+    return LogPool.of(sources.chosen(), properties.log().poolSize());
+  }
+
   /** Lazy, so that an application without coordinators needs no tables. */
   @Bean
   @Lazy
   @ConditionalOnMissingBean(TransactionLog.class)
   @DependsOnDatabaseInitialization
   JoinableLog quorateTransactionLog(
-      DataSource dataSource, QuorateProperties properties, ObjectProvider<TxMeters> meters)
+      LogPool pool, QuorateProperties properties, ObjectProvider<TxMeters> meters)
       throws SQLException {
+    String product = Databases.product(pool.dataSource());
+
     QuorateProperties.Log log = properties.log();
     JdbcLogConfig.Builder config =
-        JdbcLogConfig.builder(Databases.target(dataSource))
-            .createTables(log.initializeSchema().appliesTo(Databases.product(dataSource)))
+        JdbcLogConfig.builder(pool.dataSource())
+            .createTables(log.initializeSchema().appliesTo(product))
             .shard(log.shard())
             .tablePrefix(log.tablePrefix())
             .retention(log.retention());
-    JdbcTransactionLog opened =
-        JdbcTransactionLog.open(StrictBinding.validated("quorate.log", config::build));
+    JdbcTransactionLog opened;
+    try {
+      opened = JdbcTransactionLog.open(StrictBinding.validated("quorate.log", config::build));
+    } catch (IllegalArgumentException unsupported) {
+      throw new SetupException(
+          "The transaction log does not support this " + unsupported.getMessage(),
+          "Use a supported database, or mark a second DataSource for the log with @LogDataSource.",
+          unsupported);
+    }
     TxMeters metered = meters.getIfAvailable();
     return metered == null ? opened : metered.watch(opened);
   }
@@ -141,12 +172,14 @@ public final class CoordinatorAutoConfiguration {
     @ConditionalOnMissingBean
     Sagas quorateSagas(
         ObjectProvider<SagaCoordinator> coordinator,
-        DataSource dataSource,
+        ObjectProvider<SagaDefinition<?>> definitions,
+        LogSources sources,
         CoordinatorLifecycle lifecycle,
         TxObservations observations) {
       return new TransactionalSagas(
           SingletonSupplier.of(coordinator::getObject),
-          Databases.target(dataSource),
+          definitions,
+          sources,
           lifecycle,
           observations);
     }

@@ -3,27 +3,73 @@ package io.quorate.spring;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.saga.SagaCoordinator;
+import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.SagaResults;
+import io.quorate.spring.internal.OpenInView;
+import io.quorate.spring.internal.SpringTransactions;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.function.SingletonSupplier;
 
 /** The parts of {@link Sagas} that production and tests share. */
 abstract class DelegatingSagas implements Sagas {
 
+  private final Supplier<List<SagaDefinition<?>>> definitions;
+  private final @Nullable CoordinatorLifecycle lifecycle;
+
+  DelegatingSagas(
+      ObjectProvider<SagaDefinition<?>> definitions, @Nullable CoordinatorLifecycle lifecycle) {
+    this.definitions = SingletonSupplier.of(() -> definitions.stream().toList());
+    this.lifecycle = lifecycle;
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // The definition's codec checks each input.
+  public <I> SagaDefinition<I> definition(String name, Class<I> input) {
+    List<SagaDefinition<?>> all = definitions.get();
+    return (SagaDefinition<I>)
+        all.stream()
+            .filter(saga -> saga.id().name().equals(name))
+            .max(Comparator.comparingInt(saga -> saga.id().version()))
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "name: %s (expected: one of %s)"
+                            .formatted(
+                                name,
+                                all.stream()
+                                    .map(saga -> saga.id().name())
+                                    .distinct()
+                                    .sorted()
+                                    .toList())));
+  }
+
   /** Looked up on each call, so that the beans of steps can depend on this one. */
   abstract SagaCoordinator coordinator();
 
-  static void requireNoTransaction(String id) {
-    if (Databases.isInTransaction()) {
+  /** Checks that the caller can wait for a saga without blocking it. */
+  void prepareToWait(String id) {
+    if (SpringTransactions.isOpen()) {
       throw new IllegalStateException(
           ("saga %s: run within a transaction (expected: start, which joins the transaction, or run"
                   + " after the commit); the saga could not see the transaction's changes, would"
                   + " wait for its locks, and would not be rolled back with it")
               .formatted(id));
     }
+    if (lifecycle != null && lifecycle.isWaitingForThisThread()) {
+      throw new IllegalStateException(
+          "saga %s: run before the context is ready (expected: start, or run in an ApplicationRunner)"
+              .formatted(id));
+    }
+    OpenInView.releaseConnection();
   }
 
   static void afterCommit(Runnable task) {

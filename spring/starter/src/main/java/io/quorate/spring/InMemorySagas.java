@@ -1,23 +1,48 @@
 package io.quorate.spring;
 
+import io.quorate.core.internal.tx.UncommittedChange;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.SagaResults;
 import io.quorate.saga.Step;
 import io.quorate.saga.TestSagas;
+import io.quorate.spring.internal.LogSources;
+import io.quorate.spring.internal.SpringTransactions;
+import java.sql.Connection;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** {@link Sagas} on {@link TestSagas}. A saga has run as far as it can when its start commits. */
+/**
+ * {@link Sagas} on {@link TestSagas}. A start or a signal is checked within its transaction, and
+ * the saga has run as far as it can when that has committed.
+ */
 final class InMemorySagas extends DelegatingSagas {
   private final Supplier<TestSagas> sagas;
+  private final LogSources sources;
+  private final List<SagaTester.Start> starts = new CopyOnWriteArrayList<>();
 
-  InMemorySagas(Supplier<TestSagas> sagas) {
+  InMemorySagas(
+      Supplier<TestSagas> sagas,
+      ObjectProvider<SagaDefinition<?>> definitions,
+      LogSources sources,
+      @Nullable CoordinatorLifecycle lifecycle) {
+    super(definitions, lifecycle);
     this.sagas = sagas;
+    this.sources = sources;
   }
 
   @Override
@@ -25,38 +50,129 @@ final class InMemorySagas extends DelegatingSagas {
     return sagas.get().coordinator();
   }
 
+  List<SagaTester.Start> starts() {
+    Set<String> ids = new HashSet<>();
+    return starts.stream().filter(start -> ids.add(start.id())).toList();
+  }
+
   @Override
   public <I> void start(SagaDefinition<I> saga, String id, I input) {
-    TxId tx = new TxId(id);
-    whenCommitted(() -> sagas.get().run(saga, tx, input));
+    UncommittedChange change = sagas.get().prepareStart(saga, new TxId(id), input, join(id));
+    var start = new SagaTester.Start(saga.id().name(), id, input);
+    starts.add(start);
+    whenCommitted(change, () -> starts.remove(starts.lastIndexOf(start)));
   }
 
   @Override
   public <I> Outcome<SagaResults> run(SagaDefinition<I> saga, String id, I input, Duration wait) {
-    requireNoTransaction(id);
-    return detached(() -> sagas.get().run(saga, new TxId(id), input));
+    prepareToWait(id);
+    if (wait.isNegative() || wait.compareTo(RuntimeConfig.DURATION_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "wait: %s (expected: PT0S..%s)".formatted(wait, RuntimeConfig.DURATION_MAX));
+    }
+    start(saga, id, input);
+    return sagas.get().outcome(new TxId(id));
   }
 
   @Override
   public <R> void signal(String id, Step<?, R> step, @Nullable R value) {
-    TxId tx = new TxId(id);
-    whenCommitted(() -> sagas.get().signal(tx, step, value));
+    whenCommitted(sagas.get().prepareSignal(new TxId(id), step, value, join(id)), () -> {});
   }
 
-  private static void whenCommitted(Supplier<?> operation) {
-    Runnable task =
-        () -> {
-          Object unused = detached(operation);
-        };
-    if (Databases.isInTransaction()) {
-      afterCommit(task);
+  @Override
+  public Outcome.Direction cancel(String id, String reason) {
+    return detached(() -> super.cancel(id, reason));
+  }
+
+  /**
+   * Checks that the caller's transaction could write to the log, and returns its changes so far.
+   */
+  private List<UncommittedChange> join(String id) {
+    if (!SpringTransactions.isOpen()) {
+      return List.of();
+    }
+    if (!sources.isEmpty()) {
+      Connection unused = sources.join(id);
+    }
+    if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+      throw new LogUnavailableException("saga " + id + ": the transaction is read-only");
+    }
+    List<UncommittedChange> changes = new ArrayList<>();
+    for (TransactionSynchronization each :
+        TransactionSynchronizationManager.getSynchronizations()) {
+      if (each instanceof Joined joined && !joined.isRolledBack) {
+        changes.add(joined.change);
+      }
+    }
+    return changes;
+  }
+
+  private static void whenCommitted(UncommittedChange change, Runnable onRollback) {
+    if (SpringTransactions.isOpen()) {
+      TransactionSynchronizationManager.registerSynchronization(new Joined(change, onRollback));
     } else {
-      task.run();
+      apply(change);
     }
   }
 
+  private static void apply(UncommittedChange change) {
+    await(CompletableFuture.runAsync(change.commit(), Thread::startVirtualThread));
+  }
+
   /** As in production, steps see neither the caller's transaction nor its request. */
-  private static <T> T detached(Supplier<T> operation) {
+  static <T> T detached(Supplier<T> operation) {
     return await(CompletableFuture.supplyAsync(operation, Thread::startVirtualThread));
+  }
+
+  /** A change that shares the fate of its transaction, and of the savepoints set before it. */
+  private static final class Joined implements TransactionSynchronization {
+    private final UncommittedChange change;
+    private final Runnable onRollback;
+    private final Set<Object> laterSavepoints = new HashSet<>();
+    private boolean isRolledBack;
+
+    Joined(UncommittedChange change, Runnable onRollback) {
+      this.change = change;
+      this.onRollback = onRollback;
+    }
+
+    @Override
+    public void savepoint(Object savepoint) {
+      laterSavepoints.add(savepoint);
+    }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+      if (!laterSavepoints.contains(savepoint)) {
+        rollBack();
+      }
+    }
+
+    @Override
+    public void afterCommit() {
+      if (!isRolledBack) {
+        apply(change);
+      }
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+      if (status != STATUS_COMMITTED) {
+        rollBack();
+      }
+    }
+
+    /** The application's callbacks must find the change, and cannot prevent it by throwing. */
+    @Override
+    public int getOrder() {
+      return HIGHEST_PRECEDENCE;
+    }
+
+    private void rollBack() {
+      if (!isRolledBack) {
+        isRolledBack = true;
+        onRollback.run();
+      }
+    }
   }
 }

@@ -3,6 +3,8 @@ package io.quorate.spring;
 import io.quorate.resilience.CallRefusedException;
 import io.quorate.resilience.CallTimeoutException;
 import io.quorate.resilience.Policy;
+import io.quorate.spring.internal.client.ServiceCall;
+import io.quorate.spring.internal.client.ServiceInterceptor;
 import java.io.IOException;
 import org.springframework.http.client.ClientHttpResponse;
 

@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.spring.internal.SetupException;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,16 +1,19 @@
 package io.quorate.spring;
 
 import io.quorate.core.internal.Minimum;
+import io.quorate.spring.internal.StarterHints;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.Environment;
 
 /** Binds and validates the {@code quorate.*} properties. Requires Spring Boot 3.5 or later. */
 @AutoConfiguration
 @EnableConfigurationProperties(QuorateProperties.class)
+@ImportRuntimeHints(StarterHints.class)
 public final class QuorateAutoConfiguration {
   /** Creates the auto-configuration. Spring Boot calls this; applications need not. */
   public QuorateAutoConfiguration() {}

@@ -3,9 +3,11 @@ package io.quorate.spring;
 import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.barrier.BarrierGc;
 import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.spring.internal.client.ClientKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -13,6 +15,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties with the prefix {@code quorate}.
  *
+ * @param sagaNamespace Prefix of the ids of new sagas at their participants, unique to this
+ *     application.
  * @param sagas Options of sagas, by the name of their definition.
  * @param policies Resilience policies, by the name of the service that they protect.
  * @param rateLimits Rate limits, by a name of your choice.
@@ -25,6 +29,7 @@ record QuorateProperties(
     @DefaultValue TwoPhase twopc,
     @DefaultValue Clients clients,
     @DefaultValue Console console,
+    @Nullable String sagaNamespace,
     @DefaultValue Map<String, Saga> sagas,
     @DefaultValue Map<String, PolicyProperties> policies,
     @DefaultValue Map<String, RateLimitProperties> rateLimits) {
@@ -47,12 +52,22 @@ record QuorateProperties(
    * @param shard Name of the log within its tables. Instances with the same name are replicas.
    * @param tablePrefix Prefix of the log's table names.
    * @param retention How long a finished transaction is kept, and its id cannot start again.
+   * @param poolSize Size of the log's own copy of a Hikari pool. With 0, it uses the DataSource as
+   *     it is.
    */
   record Log(
       @DefaultValue("embedded") Initialization initializeSchema,
       @DefaultValue("default") String shard,
       @DefaultValue("tx_") String tablePrefix,
-      @DefaultValue("7d") Duration retention) {}
+      @DefaultValue("7d") Duration retention,
+      @DefaultValue("8") int poolSize) {
+    Log {
+      if (poolSize != 0 && poolSize < 2) {
+        throw new IllegalArgumentException(
+            "pool-size: " + poolSize + " (expected: 0, or at least 2)");
+      }
+    }
+  }
 
   /**
    * The settings that all coordinators share.
@@ -112,9 +127,10 @@ record QuorateProperties(
   /**
    * HTTP clients.
    *
-   * @param enabled Whether to add the interceptor to RestClient.Builder beans.
+   * @param enabled Whether the HTTP clients that Spring builds take part in steps.
+   * @param exclude Kinds of clients that do not.
    */
-  record Clients(@DefaultValue("true") boolean enabled) {}
+  record Clients(@DefaultValue("true") boolean enabled, @DefaultValue Set<ClientKind> exclude) {}
 
   /**
    * The web console.

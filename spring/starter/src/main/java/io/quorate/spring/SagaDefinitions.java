@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.saga.SagaDefinition;
+import io.quorate.spring.internal.SetupException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,12 @@ record SagaDefinitions(List<SagaDefinition<?>> all, QuorateProperties properties
   }
 
   <I> SagaDefinition<I> configure(SagaDefinition<I> original) {
-    SagaDefinition<I> saga = original;
+    String namespace = properties.sagaNamespace();
+    SagaDefinition<I> saga =
+        namespace == null
+            ? original
+            : StrictBinding.validated(
+                "quorate.saga-namespace", () -> original.inNamespace(namespace));
     QuorateProperties.Saga options = properties.sagas().get(saga.id().name());
     if (options == null) {
       return saga;

@@ -18,10 +18,21 @@ import org.jspecify.annotations.Nullable;
  * of {@link SagaCoordinator}.
  */
 public interface Sagas {
+  /**
+   * Returns the newest version of a definition bean. A bean that the saga's steps depend on can
+   * call this when it starts the saga; injecting the definition would be a circular dependency.
+   *
+   * @param input the type of the saga's input. A start with another type fails to encode it
+   * @throws IllegalArgumentException if no definition has this name
+   */
+  default <I> SagaDefinition<I> definition(String name, Class<I> input) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not look up definitions");
+  }
 
   /**
    * Starts a saga without waiting for it. In a transaction, the saga runs if and only if that
-   * commits; otherwise the start is durable on return. Repeating a start does nothing.
+   * commits; otherwise the start is durable on return, also in a callback after the commit.
+   * Repeating a start does nothing.
    *
    * @throws io.quorate.core.tx.runtime.ReusedIdException if the id belongs to a saga with another
    *     definition or input

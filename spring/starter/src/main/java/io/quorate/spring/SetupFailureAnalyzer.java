@@ -1,6 +1,8 @@
 package io.quorate.spring;
 
 import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.spring.internal.Databases;
+import io.quorate.spring.internal.SetupException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.spring.internal.SetupException;
 import java.lang.reflect.RecordComponent;
 import java.util.Map;
 import java.util.function.Supplier;

@@ -2,8 +2,13 @@ package io.quorate.spring;
 
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
+import io.quorate.saga.Step;
 import io.quorate.saga.TestSagas;
+import io.quorate.spring.internal.LogSources;
+import io.quorate.spring.internal.SpringTransactions;
 import java.util.List;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -12,15 +17,32 @@ import org.springframework.context.annotation.Bean;
 /** The beans of {@link AutoConfigureSagas}. */
 @EnableConfigurationProperties(QuorateProperties.class)
 final class TestSagasConfiguration {
+  /** A coordinator needs a definition, which a service that is only a participant does not have. */
+  private static final SagaDefinition<String> NO_SAGA =
+      SagaDefinition.named("none", 1, String.class)
+          .then(Step.on(String.class).pivot("none", (call, input) -> {}))
+          .build();
+
+  @Bean
+  static SpringTransactions quorateTestTransactions() {
+    return new SpringTransactions();
+  }
+
   @Bean
   SagaDefinitions quorateTestDefinitions(
-      List<SagaDefinition<?>> all, QuorateProperties properties) {
-    return new SagaDefinitions(all, properties);
+      List<SagaDefinition<?>> all,
+      QuorateProperties properties,
+      ObjectProvider<CoordinatorLifecycle> lifecycle) {
+    SagaDefinitions definitions = new SagaDefinitions(all, properties);
+    // A slice has no coordinators, and may contain only some of the sagas.
+    lifecycle.ifAvailable(wholeApplication -> definitions.requireKnownNames());
+    return definitions;
   }
 
   @Bean
   TestSagas quorateTestSagas(SagaDefinitions definitions) {
-    return TestSagas.open(definitions.configured());
+    return TestSagas.open(
+        definitions.all().isEmpty() ? new SagaDefinition<?>[] {NO_SAGA} : definitions.configured());
   }
 
   @Bean(destroyMethod = "")
@@ -29,8 +51,22 @@ final class TestSagasConfiguration {
   }
 
   @Bean
-  Sagas quorateInMemorySagas(ObjectProvider<TestSagas> sagas) {
-    return new InMemorySagas(sagas::getObject);
+  InMemorySagas quorateInMemorySagas(
+      ObjectProvider<TestSagas> sagas,
+      ObjectProvider<SagaDefinition<?>> definitions,
+      @LogDataSource ObjectProvider<DataSource> qualified,
+      BeanFactory beans,
+      ObjectProvider<CoordinatorLifecycle> lifecycle) {
+    return new InMemorySagas(
+        sagas::getObject,
+        definitions,
+        new LogSources(qualified, beans),
+        lifecycle.getIfAvailable());
+  }
+
+  @Bean
+  SagaTester quorateSagaTester(ObjectProvider<InMemorySagas> sagas, TestSagas clock) {
+    return new SagaTester(() -> sagas.getObject().starts(), clock.now());
   }
 
   @Bean

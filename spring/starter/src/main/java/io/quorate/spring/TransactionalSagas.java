@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.core.internal.tx.ForeignConnectionException;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogFullException;
@@ -9,28 +10,30 @@ import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.SagaResults;
 import io.quorate.saga.Step;
+import io.quorate.spring.internal.LogSources;
+import io.quorate.spring.internal.SpringTransactions;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 
 /** {@link Sagas} on a log in the application's database. */
 final class TransactionalSagas extends DelegatingSagas {
   private final Supplier<SagaCoordinator> coordinator;
-  private final DataSource dataSource;
-  private final CoordinatorLifecycle lifecycle;
+  private final LogSources sources;
   private final TxObservations observations;
 
   TransactionalSagas(
       Supplier<SagaCoordinator> coordinator,
-      DataSource dataSource,
+      ObjectProvider<SagaDefinition<?>> definitions,
+      LogSources sources,
       CoordinatorLifecycle lifecycle,
       TxObservations observations) {
+    super(definitions, lifecycle);
     this.coordinator = coordinator;
-    this.dataSource = dataSource;
-    this.lifecycle = lifecycle;
+    this.sources = sources;
     this.observations = observations;
   }
 
@@ -44,9 +47,8 @@ final class TransactionalSagas extends DelegatingSagas {
     TxId tx = new TxId(id);
     CallScope.Scope observed = observations.starting(saga.id(), tx);
     try (observed) {
-      if (Databases.isInTransaction()) {
-        coordinator().startWithin(saga, tx, input, connection(id));
-        afterCommit(coordinator()::nudge);
+      if (SpringTransactions.isOpen()) {
+        join(id, connection -> coordinator().startWithin(saga, tx, input, connection));
       } else {
         coordinator().start(saga, tx, input);
       }
@@ -58,12 +60,7 @@ final class TransactionalSagas extends DelegatingSagas {
   @Override
   public <I> Outcome<SagaResults> run(SagaDefinition<I> saga, String id, I input, Duration wait) {
     TxId tx = new TxId(id);
-    requireNoTransaction(id);
-    if (lifecycle.isWaitingForThisThread()) {
-      throw new IllegalStateException(
-          "saga %s: run before the context is ready (expected: start, or run in an ApplicationRunner)"
-              .formatted(id));
-    }
+    prepareToWait(id);
     CallScope.Scope observed = observations.starting(saga.id(), tx);
     try (observed) {
       return coordinator().run(saga, tx, input, wait);
@@ -74,20 +71,22 @@ final class TransactionalSagas extends DelegatingSagas {
 
   @Override
   public <R> void signal(String id, Step<?, R> step, @Nullable R value) {
-    if (Databases.isInTransaction()) {
-      coordinator().signalWithin(new TxId(id), step, value, connection(id));
-      afterCommit(coordinator()::nudge);
+    if (SpringTransactions.isOpen()) {
+      join(id, connection -> coordinator().signalWithin(new TxId(id), step, value, connection));
     } else {
       coordinator().signal(new TxId(id), step, value);
     }
   }
 
-  private Connection connection(String id) {
+  private void join(String id, Consumer<Connection> write) {
     try {
-      return Databases.current(dataSource, "saga " + id);
-    } catch (SQLException failed) {
-      throw new LogUnavailableException("saga " + id + ": " + failed.getMessage(), failed);
+      write.accept(sources.join(id));
+    } catch (LogUnavailableException failed) {
+      throw failed.getCause() instanceof ForeignConnectionException foreign
+          ? new IllegalStateException(failed.getMessage(), foreign)
+          : failed;
     }
+    afterCommit(coordinator()::nudge);
   }
 
   private static LogUnavailableException notStarted(String id, LogFullException full) {

@@ -24,6 +24,7 @@ import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import io.quorate.saga.Steps;
+import io.quorate.spring.internal.branch.BranchRunners;
 import io.quorate.tcc.TccCoordinator;
 import io.quorate.twopc.Participant;
 import io.quorate.twopc.TwoPhaseCoordinator;
@@ -344,7 +345,7 @@ class SagasTest {
         .getBean(Barrier.class)
         .execute(context.getBean(DataSource.class), old, c -> new byte[0]);
 
-    assertThat(context.getBean(BarrierCleanup.class).collect()).isOne();
+    assertThat(context.getBean(BranchRunners.class).collect()).isOne();
     assertThat(
             context
                 .getBean(JdbcClient.class)
@@ -352,5 +353,36 @@ class SagasTest {
                 .query()
                 .singleValue())
         .isEqualTo("new");
+  }
+
+  @AutoConfigureSagas
+  @Import(AllCoordinators.class)
+  static class InATest {}
+
+  @Test
+  void a_test_keeps_the_other_coordinators_sees_its_starts_and_calls_branches() {
+    var context = applications.start(InATest.class);
+    SagaTester tester = context.getBean(SagaTester.class);
+    Ledger ledger = context.getBean(Ledger.class);
+
+    context
+        .getBean(TransactionTemplate.class)
+        .executeWithoutResult(
+            status -> {
+              context.getBean(Sagas.class).start(order(context), "a", "small");
+              assertThat(tester.started())
+                  .containsExactly(new SagaTester.Start("order", "a", "small"));
+              assertThat(tester.callAsStep("b", "book", Phase.TRY, () -> ledger.book("small")))
+                  .isEqualTo("booked");
+              status.setRollbackOnly();
+            });
+
+    assertThat(tester.started()).isEmpty();
+    assertThat(tester.callAsStep("b", "book", Phase.TRY, () -> ledger.book("declined")))
+        .isEqualTo("booked");
+    assertThatThrownBy(
+            () -> tester.runAsStep("c", "book", Phase.TRY, () -> ledger.book("declined")))
+        .isInstanceOf(Refusal.class);
+    assertThat(context.getBeansOfType(TccCoordinator.class)).hasSize(1);
   }
 }

@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.core.internal.Minimum;
+import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
 import io.quorate.resilience.PolicyConfig;
 import io.quorate.saga.SagaCoordinator;
+import io.quorate.spring.internal.StarterHints;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.RecordComponent;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -23,10 +26,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
+import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -58,6 +65,7 @@ class SetupTest {
           barrier.initialize-schema=never            | => Set quorate.barrier.initialize-schema to always
           barrier.retention=12h                      | => Set quorate.barrier.retention to at least 2d
           barrier.retention=1m                       | retention: PT1M (expected: 1h to 36500d)
+          saga-namespace=a:b                         | quorate.saga-namespace: namespace: "a:b"
           log.retension=1d                           | [quorate.log.retension] were left unbound
           coordinator.lease=1ms                      | quorate.coordinator: lease: PT0.001S (expected:
           sagas.odrer.steps.book.timeout=1s          | no such name (expected: one of [order])
@@ -116,13 +124,33 @@ class SetupTest {
     void hold() {}
   }
 
+  @Async
+  static class InTheBackground {
+    @Branch(Phase.TRY)
+    void hold() {}
+  }
+
+  static class TwoManagers {
+    @Branch(value = Phase.TRY, transactionManager = "other")
+    @Transactional
+    void hold() {}
+  }
+
   static class Streaming {
     @Branch(Phase.TRY)
     void hold(HttpServletResponse response) {}
   }
 
   @ParameterizedTest
-  @ValueSource(classes = {Hidden.class, Asynchronous.class, Separate.class, Streaming.class})
+  @ValueSource(
+      classes = {
+        Hidden.class,
+        Asynchronous.class,
+        Separate.class,
+        Streaming.class,
+        InTheBackground.class,
+        TwoManagers.class
+      })
   void a_method_that_would_escape_the_barrier_is_rejected(Class<?> participant) {
     assertThat(analysis(participant)).startsWith("@Branch on " + participant.getName() + ".hold");
   }
@@ -145,10 +173,14 @@ class SetupTest {
     var context =
         applications.start(
             SagasTest.Shop.class,
-            "spring.datasource.url=jdbc:h2:mem:setup",
+            "spring.datasource.url=jdbc:h2:mem:setup;MODE=PostgreSQL",
             "quorate.log.initialize-schema=embedded");
 
     assertThat(context.getBean(SagaCoordinator.class).holdsLog()).isTrue();
+    Sagas sagas = context.getBean(Sagas.class);
+    assertThat(
+            sagas.run(sagas.definition("order", String.class), "a", "small", Duration.ofMinutes(4)))
+        .isInstanceOf(Outcome.Done.class);
   }
 
   @Test
@@ -159,5 +191,31 @@ class SetupTest {
             Stream.of(PolicyConfig.class.getRecordComponents())
                 .map(RecordComponent::getName)
                 .toList());
+  }
+
+  @Test
+  void the_runtime_hints_cover_scripts_the_console_and_stored_results() {
+    RuntimeHints hints = new RuntimeHints();
+
+    new StarterHints().registerHints(hints, getClass().getClassLoader());
+    new ReflectiveRuntimeHintsRegistrar().registerRuntimeHints(hints, Bank.Ledger.class);
+
+    for (String file :
+        List.of(
+            "io/quorate/core/tx/barrier/h2.sql",
+            "io/quorate/core/tx/log/jdbc/postgresql-signals.sql",
+            "META-INF/quorate/console/main.js")) {
+      assertThat(getClass().getResource("/" + file)).isNotNull();
+      assertThat(RuntimeHintsPredicates.resource().forResource(file)).accepts(hints);
+    }
+    assertThat(hints.reflection().typeHints().map(hint -> hint.getType().getSimpleName()))
+        .contains("StoredEntity", "Receipt");
+  }
+
+  @Test
+  void an_unsupported_database_is_explained() {
+    assertThat(
+            analysis(SagasTest.Shop.class, "spring.datasource.url=jdbc:h2:mem:oracle;MODE=Oracle"))
+        .contains("H2 in the mode Oracle", "=> Use a supported database");
   }
 }

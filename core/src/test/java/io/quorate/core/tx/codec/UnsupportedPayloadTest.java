@@ -77,7 +77,7 @@ class UnsupportedPayloadTest {
     unsupported(
         Thread.class,
         "Thread: java.lang.Thread (use a record, or a codec of your own: Codec.of(name, encode,"
-            + " decode))");
+            + " decode), or JacksonCodecs.of(mapper, type) for a POJO)");
     unsupported(Runnable.class, "Runnable: java.lang.Runnable (use a sealed interface of records)");
   }
 

@@ -2,6 +2,7 @@ package io.quorate.core.tx.log.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 
 /**
  * The databases a {@link JdbcTransactionLog} runs on.
@@ -13,9 +14,9 @@ public enum JdbcDialect {
   POSTGRESQL("postgresql.sql", "select extract(epoch from clock_timestamp())"),
 
   /**
-   * H2 2.2 or later, in any mode, embedded or as a server. The user needs the ADMIN right: an
-   * append that must be durable ends with {@code CHECKPOINT SYNC}, because H2's COMMIT alone does
-   * not reach the disk.
+   * H2 2.2 or later, embedded or as a server. The user needs the ADMIN right: an append that must
+   * be durable ends with {@code CHECKPOINT SYNC}, because H2's COMMIT alone does not reach the
+   * disk.
    */
   H2("h2.sql", "select extract(epoch from current_timestamp)");
 
@@ -51,10 +52,25 @@ public enum JdbcDialect {
     String product = connection.getMetaData().getDatabaseProductName();
     return switch (product) {
       case "PostgreSQL" -> POSTGRESQL;
-      case "H2" -> H2;
+      case "H2" -> requireSupportedMode(connection);
       default ->
           throw new IllegalArgumentException(
               "dataSource: a database named \"" + product + "\" (expected: PostgreSQL or H2)");
     };
+  }
+
+  /** The other modes lack {@code LIMIT}, or store an empty string as null. */
+  private static JdbcDialect requireSupportedMode(Connection h2) throws SQLException {
+    List<String> supported =
+        List.of("REGULAR", "LEGACY", "DB2", "HSQLDB", "MariaDB", "MySQL", "PostgreSQL");
+    String sql =
+        "select SETTING_VALUE from INFORMATION_SCHEMA.SETTINGS where SETTING_NAME = 'MODE'";
+    for (String mode : Statements.query(h2, sql, row -> row.getString(1))) {
+      if (!supported.contains(mode)) {
+        throw new IllegalArgumentException(
+            "dataSource: H2 in the mode %s (expected: one of %s)".formatted(mode, supported));
+      }
+    }
+    return H2;
   }
 }

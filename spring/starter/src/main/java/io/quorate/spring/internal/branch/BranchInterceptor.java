@@ -1,4 +1,4 @@
-package io.quorate.spring;
+package io.quorate.spring.internal.branch;
 
 import static java.util.Objects.requireNonNull;
 
@@ -8,16 +8,16 @@ import io.quorate.core.internal.tx.VerdictException;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
+import io.quorate.spring.internal.SingleUse;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.support.AopUtils;
 
 /** Identifies the call to a {@link Branch} method, and reports the barrier's decision. */
 record BranchInterceptor(
-    BranchMethods methods, Supplier<BranchRunner> runner, Supplier<Request> request)
+    BranchMethods methods, Supplier<BranchRunners> runners, Supplier<Request> request)
     implements MethodInterceptor {
 
   /** The HTTP request that the thread is handling, if any. */
@@ -29,6 +29,9 @@ record BranchInterceptor(
       return null;
     }
 
+    /** Lets the request prepare a call before it runs, and read its result afterwards. */
+    default void track(BranchCall call) {}
+
     /** Has {@code response} sent if this very exception leaves the handler, and returns it. */
     default RuntimeException reject(RuntimeException reason, HttpVerdicts.Response response) {
       return reason;
@@ -37,8 +40,7 @@ record BranchInterceptor(
 
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-    BranchMethod method =
-        methods.get(call.getMethod(), AopUtils.getTargetClass(requireNonNull(call.getThis())));
+    BranchMethod method = methods.get(call);
     BranchRef ref = identify(call, method);
     if (ref.phase() != method.phase()) {
       String mismatch = "phase: %s (expected: %s)".formatted(ref.phase(), method.phase());
@@ -48,7 +50,13 @@ record BranchInterceptor(
               new IllegalArgumentException(method.name() + ": " + mismatch),
               HttpVerdicts.text(400, Map.of(), mismatch));
     }
-    return runner.get().run(method, ref, call, this::reject);
+    BranchCall branch = new BranchCall(method, ref, runners.get().get(method.manager()));
+    request.get().track(branch);
+    Object result = branch.runner.run(branch, call);
+    if (branch.rejection != null) {
+      throw reject(branch.rejection);
+    }
+    return result;
   }
 
   private RuntimeException reject(Verdict verdict) {

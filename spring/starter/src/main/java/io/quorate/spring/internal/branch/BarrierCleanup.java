@@ -1,4 +1,4 @@
-package io.quorate.spring;
+package io.quorate.spring.internal.branch;
 
 import io.quorate.core.internal.concurrent.BackgroundLoop;
 import io.quorate.core.internal.concurrent.Scheduler;

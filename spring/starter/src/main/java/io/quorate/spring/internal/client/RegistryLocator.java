@@ -1,4 +1,4 @@
-package io.quorate.spring;
+package io.quorate.spring.internal.client;
 
 import io.quorate.registry.Instance;
 import io.quorate.registry.Registry;
@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** Finds services in the registry. A name that has never had an instance is left to the DNS. */
-final class RegistryLocator implements ServiceInterceptor.Locator, AutoCloseable {
+public final class RegistryLocator implements ServiceInterceptor.Locator, AutoCloseable {
   private static final int SERVICES_MAX = 1_000;
   private static final int INSTANCES_MAX = 3;
 
@@ -28,7 +28,7 @@ final class RegistryLocator implements ServiceInterceptor.Locator, AutoCloseable
   private final Registry registry;
   private final Map<String, Followed> services = new ConcurrentHashMap<>();
 
-  RegistryLocator(Registry registry) {
+  public RegistryLocator(Registry registry) {
     this.registry = registry;
   }
 

@@ -1,4 +1,4 @@
-package io.quorate.spring;
+package io.quorate.spring.internal.client;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -16,7 +16,7 @@ import org.springframework.http.client.support.HttpRequestWrapper;
 import org.springframework.util.ClassUtils;
 
 /** One request, which can be sent several times and to several instances of its service. */
-final class ServiceCall implements Callable<ClientHttpResponse> {
+public final class ServiceCall implements Callable<ClientHttpResponse> {
   private static final int CAUSES_MAX = 10;
 
   /** Spring 6 runs later interceptors only once, so the headers that they add must be kept. */
@@ -24,6 +24,10 @@ final class ServiceCall implements Callable<ClientHttpResponse> {
       ClassUtils.hasMethod(
           ClientHttpRequestInterceptor.class, "andThen", ClientHttpRequestInterceptor.class);
 
+  /** Tells the request factory, which has no argument for it, to follow no redirect. */
+  private static final ThreadLocal<Boolean> FOR_STEP = ThreadLocal.withInitial(() -> false);
+
+  private final boolean isForStep;
   private final HttpRequest request;
   private final byte[] body;
   private final ClientHttpRequestExecution execution;
@@ -34,11 +38,17 @@ final class ServiceCall implements Callable<ClientHttpResponse> {
       HttpRequest request,
       byte[] body,
       ClientHttpRequestExecution execution,
-      ServiceInterceptor.Locator locator) {
+      ServiceInterceptor.Locator locator,
+      boolean isForStep) {
+    this.isForStep = isForStep;
     this.request = request;
     this.body = body;
     this.execution = execution;
     this.locator = locator;
+  }
+
+  static boolean isSendingForStep() {
+    return FOR_STEP.get();
   }
 
   /** Returns how often a service may have received the request. */
@@ -83,6 +93,8 @@ final class ServiceCall implements Callable<ClientHttpResponse> {
           }
         };
     sends.incrementAndGet();
+    boolean outer = FOR_STEP.get();
+    FOR_STEP.set(isForStep);
     try {
       return execution.execute(addressed, body);
     } catch (IOException failed) {
@@ -90,6 +102,8 @@ final class ServiceCall implements Callable<ClientHttpResponse> {
         sends.decrementAndGet();
       }
       throw failed;
+    } finally {
+      FOR_STEP.set(outer);
     }
   }
 

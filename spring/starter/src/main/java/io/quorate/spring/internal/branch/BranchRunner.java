@@ -1,14 +1,16 @@
-package io.quorate.spring;
+package io.quorate.spring.internal.branch;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.barrier.BarrierResult;
+import io.quorate.core.tx.barrier.SqlWork;
+import io.quorate.spring.internal.SpringTransactions;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -40,13 +42,11 @@ record BranchRunner(
     }
   }
 
-  /** Returns the method's result, now or as stored; throws {@code reject} of any other verdict. */
-  @Nullable Object run(
-      BranchMethod method,
-      BranchRef ref,
-      MethodInvocation call,
-      Function<Verdict, RuntimeException> reject)
-      throws Throwable {
+  /**
+   * Returns the method's result, now or as stored, and notes the barrier's decision in the call.
+   */
+  @Nullable Object run(BranchCall call, MethodInvocation invocation) throws Throwable {
+    BranchMethod method = call.method;
     if (TransactionSynchronizationManager.isActualTransactionActive()) {
       throw new IllegalStateException(
           method.name()
@@ -56,35 +56,49 @@ record BranchRunner(
     StoredResults.Form form = results.of(method.result());
     BarrierResult<Optional<Object>> result;
     try {
-      result = transact(method, ref, form, status -> proceed(call, form, status));
+      result = transact(call, status -> proceed(call, invocation, status));
     } catch (Rollback rollback) {
       Refusal refusal =
-          rollback.outcome instanceof Refusal own ? own : form.refusal(rollback.outcome);
+          rollback.outcome instanceof Refusal own ? own : StoredResults.refusal(rollback.outcome);
       if (refusal == null && rollback.outcome instanceof Throwable failure) {
         throw failure;
       } else if (refusal == null) {
         return rollback.outcome;
       }
-      result = refuse(method, ref, form, refusal);
+      result = refuse(call, refusal);
     }
+    call.rejection = rejection(result);
+    call.isCommitted = call.rejection == null;
     return switch (result) {
       case BarrierResult.Ran<Optional<Object>> ran -> ran.value().orElse(null);
       case BarrierResult.Duplicate<Optional<Object>> stored -> stored.value().orElse(form.empty());
-      case BarrierResult.EmptyCancel<Optional<Object>> nothing -> form.empty();
-      default -> throw reject.apply(result.toVerdict(form::encode));
+      default -> form.empty();
     };
   }
 
+  /** Refuses a try that was rolled back, unless a duplicate has stored a result since. */
+  void storeRefusal(BranchCall call, String reason) {
+    call.rejection = rejection(refuse(call, new Refusal(reason)));
+  }
+
+  private static @Nullable Verdict rejection(BarrierResult<?> result) {
+    Verdict verdict = result.toVerdict(value -> new byte[0]);
+    return verdict instanceof Verdict.Ok ? null : verdict;
+  }
+
   private static Optional<Object> proceed(
-      MethodInvocation call, StoredResults.Form form, TransactionStatus status) {
+      BranchCall call, MethodInvocation invocation, TransactionStatus status) {
+    if (call.invalid != null) {
+      throw new Rollback(call.invalid);
+    }
     Object value;
     try {
-      value = call.proceed();
+      value = invocation.proceed();
       status.flush(); // The stored result must include generated values.
     } catch (Throwable failure) {
-      throw new Rollback(failure);
+      throw new Rollback(call.method.translate(failure));
     }
-    if (value != null && !form.isSuccess(value)) {
+    if (value != null && !StoredResults.isSuccess(value)) {
       throw new Rollback(value);
     }
     return Optional.ofNullable(value);
@@ -94,39 +108,38 @@ record BranchRunner(
    * Stores the refusal in a second transaction. A savepoint would leave JPA's pending changes and
    * the after-commit callbacks in place. A concurrent duplicate may have decided the branch since.
    */
-  private BarrierResult<Optional<Object>> refuse(
-      BranchMethod method, BranchRef ref, StoredResults.Form form, Refusal refusal) {
-    if (ref.phase() != Phase.TRY) {
+  private BarrierResult<Optional<Object>> refuse(BranchCall call, Refusal refusal) {
+    if (call.ref.phase() != Phase.TRY) {
       return new BarrierResult.Refused<>(refusal.reason());
     }
     return transact(
-        method,
-        ref,
-        form,
+        call,
         status -> {
           throw refusal;
         });
   }
 
   private BarrierResult<Optional<Object>> transact(
-      BranchMethod method,
-      BranchRef ref,
-      StoredResults.Form form,
-      Function<TransactionStatus, Optional<Object>> work) {
+      BranchCall call, Function<TransactionStatus, Optional<Object>> work) {
     return requireNonNull(
-        new TransactionTemplate(manager, method.transaction())
-            .execute(
-                status -> {
-                  try {
-                    return barrier.<Optional<Object>>run(
-                        Databases.current(dataSource, method.name()),
-                        ref,
-                        form::encode,
-                        form::decode,
-                        connection -> work.apply(status));
-                  } catch (SQLException failed) {
-                    throw new UncategorizedSQLException("barrier " + ref.key(), null, failed);
-                  }
-                }));
+        new TransactionTemplate(manager, call.method.transaction())
+            .execute(status -> decide(call, connection -> work.apply(status))));
+  }
+
+  private BarrierResult<Optional<Object>> decide(BranchCall call, SqlWork<Optional<Object>> work) {
+    StoredResults.Form form = results.of(call.method.result());
+    try {
+      return barrier.<Optional<Object>>run(
+          SpringTransactions.connection(List.of(dataSource), call.method.name()),
+          call.ref,
+          value -> form.encode(value, call.isHandler),
+          stored -> {
+            call.drift = form.drift(stored);
+            return form.decode(stored);
+          },
+          work);
+    } catch (SQLException failed) {
+      throw new UncategorizedSQLException("barrier " + call.ref.key(), null, failed);
+    }
   }
 }

@@ -1,30 +1,45 @@
-package io.quorate.spring;
+package io.quorate.spring.internal;
 
 import io.quorate.core.internal.tx.CurrentCall;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Rejects a second change that one step makes at the same participant. Both would have the same
  * idempotency key, so the participant would skip the second as a duplicate and report success.
  */
-final class SingleUse {
+public final class SingleUse {
+  private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
+
   private record Use(String operation, Object arguments) {}
 
   private final Map<String, Use> uses = new HashMap<>();
 
-  static SingleUse of(CurrentCall step) {
+  /** Returns whether an HTTP method can change something. */
+  public static boolean isChange(String httpMethod) {
+    return !SAFE.contains(httpMethod);
+  }
+
+  /** Returns the changes of one attempt. */
+  public static SingleUse of(CurrentCall step) {
     return (SingleUse) step.attach(new SingleUse());
   }
 
-  /** Records a change. Repeating it with equal arguments is a retry, and is allowed. */
-  void claim(String participant, String operation, Object arguments) {
-    Use first = uses.computeIfAbsent(participant, name -> new Use(operation, arguments));
+  /**
+   * Records a change, and returns false if it repeats one with equal arguments, which is a retry.
+   */
+  public synchronized boolean claim(String participant, String operation, Object arguments) {
+    Use first = uses.putIfAbsent(participant, new Use(operation, arguments));
+    if (first == null) {
+      return true;
+    }
     if (!first.operation().equals(operation) || !Objects.deepEquals(first.arguments(), arguments)) {
       throw new IllegalStateException(
           "%s: called after %s with the same idempotency key, so %s would skip it (expected: a step for each call)"
               .formatted(operation, first.operation(), participant));
     }
+    return false;
   }
 }

@@ -1,10 +1,13 @@
-package io.quorate.spring;
+package io.quorate.spring.internal.branch;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Refusal;
+import io.quorate.spring.Branch;
+import io.quorate.spring.internal.SetupException;
 import java.io.OutputStream;
 import java.io.Writer;
 import java.lang.reflect.Method;
@@ -12,8 +15,10 @@ import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
@@ -27,6 +32,8 @@ import org.springframework.transaction.support.DefaultTransactionDefinition;
 record BranchMethod(
     String name,
     Phase phase,
+    List<Class<? extends Exception>> refusals,
+    String manager,
     int refIndex,
     ResolvableType result,
     DefaultTransactionDefinition transaction) {
@@ -39,7 +46,7 @@ record BranchMethod(
 
   private static final Pattern ASYNCHRONOUS =
       Pattern.compile(
-          "java\\.util\\.concurrent\\..*|org\\.reactivestreams\\..*|reactor\\..*"
+          "java\\.util\\.concurrent\\..*|org\\.reactivestreams\\..*|reactor\\..*|kotlinx\\.coroutines\\..*"
               + "|org\\.springframework\\.web\\..*(DeferredResult|AsyncTask|Emitter|ResponseBody)");
 
   static BranchMethod of(Method method, Class<?> beanClass) {
@@ -57,6 +64,16 @@ record BranchMethod(
         name,
         "a method that has finished its work when it returns");
     require(
+        !AnnotatedElementUtils.hasAnnotation(method, Async.class)
+            && !AnnotatedElementUtils.hasAnnotation(beanClass, Async.class),
+        name,
+        "no @Async on the method or its class, because the caller would not wait for the commit");
+    require(
+        parameters.stream()
+            .noneMatch(type -> type.getName().equals("kotlin.coroutines.Continuation")),
+        name,
+        "a function without suspend, because the transaction belongs to one thread");
+    require(
         parameters.stream().noneMatch(BranchMethod::writesResponse),
         name,
         "a method that returns its response, which must not be sent before the commit");
@@ -69,9 +86,22 @@ record BranchMethod(
     return new BranchMethod(
         name,
         branch.value(),
+        List.of(branch.refuseOn()),
+        branch.transactionManager(),
         parameters.indexOf(BranchRef.class),
         result,
-        transaction(name, method, beanClass));
+        transaction(name, method, beanClass, branch.transactionManager()));
+  }
+
+  /** Returns the refusal that an exception stands for, or else the exception. */
+  Throwable translate(Throwable thrown) {
+    return refusals.stream().anyMatch(type -> type.isInstance(thrown))
+        ? new Refusal(requireNonNullElse(thrown.getMessage(), thrown.getClass().getSimpleName()))
+        : thrown;
+  }
+
+  private static String orDefault(@Nullable String manager) {
+    return manager == null || manager.isEmpty() ? "transactionManager" : manager;
   }
 
   private static boolean writesResponse(Class<?> parameter) {
@@ -81,7 +111,7 @@ record BranchMethod(
   }
 
   private static DefaultTransactionDefinition transaction(
-      String name, Method method, Class<?> beanClass) {
+      String name, Method method, Class<?> beanClass, String manager) {
     DefaultTransactionDefinition transaction = new DefaultTransactionDefinition();
     transaction.setName(name);
     TransactionAttribute declared =
@@ -89,10 +119,9 @@ record BranchMethod(
     if (declared != null) {
       require(
           JOINING.contains(declared.getPropagationBehavior())
-              && Set.of("", "transactionManager")
-                  .contains(requireNonNullElse(declared.getQualifier(), "")),
+              && orDefault(manager).equals(orDefault(declared.getQualifier())),
           name,
-          "a @Transactional that joins a transaction of the default transaction manager");
+          "a @Transactional that joins a transaction of the same transactionManager as @Branch");
       transaction.setIsolationLevel(declared.getIsolationLevel());
       transaction.setTimeout(declared.getTimeout());
     }

@@ -1,0 +1,31 @@
+package io.quorate.spring;
+
+import io.quorate.core.internal.tx.CurrentCall;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes calls within a step that are not its effect, such as fetching a token. They carry no step
+ * headers, follow redirects, and their responses decide nothing. They run again with each attempt.
+ *
+ * <pre>{@code
+ * String token = SideCalls.get(() -> http.post().uri("/token").retrieve().body(String.class));
+ * }</pre>
+ */
+public final class SideCalls {
+  private SideCalls() {}
+
+  /** Runs code as if it were outside any step, and returns its result. */
+  public static <T extends @Nullable Object> T get(Supplier<T> code) {
+    return CurrentCall.suspend(code);
+  }
+
+  /** Runs code as if it were outside any step. */
+  public static void run(Runnable code) {
+    get(
+        () -> {
+          code.run();
+          return true;
+        });
+  }
+}

@@ -1,0 +1,78 @@
+package io.quorate.spring.internal;
+
+import static java.util.Objects.requireNonNull;
+
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.util.Credentials;
+import io.quorate.core.internal.tx.DerivedPool;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.AbstractDriverBasedDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+
+/**
+ * The connections of the transaction log. It gets a pool of its own, because callers that hold all
+ * of the application's connections may be waiting for it, and its lease would expire meanwhile.
+ */
+public record LogPool(DataSource dataSource, Runnable onClose) implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LogPool.class);
+
+  /** Copies the application's pool if possible, unless {@code size} is 0. */
+  public static LogPool of(DataSource application, int size) {
+    DataSource pool =
+        application instanceof LazyConnectionDataSourceProxy lazy
+            ? requireNonNull(lazy.getTargetDataSource())
+            : application;
+    // A subclass or another wrapper may prepare each connection in a way that a copy would skip.
+    if (size > 0 && pool.getClass().getName().equals("com.zaxxer.hikari.HikariDataSource")) {
+      return HikariCopy.open(application, pool, size);
+    }
+    if (size > 0
+        && !(pool instanceof AbstractDriverBasedDataSource || pool instanceof EmbeddedDatabase)) {
+      LOG.warn(
+          "log shares a pool dataSource={}: requests that hold all of its connections can block the log;"
+              + " give the log its own with @LogDataSource, and set quorate.log.pool-size to 0",
+          pool.getClass().getName());
+    }
+    return new LogPool(application, () -> {});
+  }
+
+  @Override
+  public void close() {
+    onClose.run();
+  }
+
+  private static final class HikariCopy extends HikariDataSource implements DerivedPool {
+    private final DataSource origin;
+    private final HikariDataSource original;
+
+    private HikariCopy(DataSource origin, HikariDataSource original) {
+      this.origin = origin;
+      this.original = original;
+    }
+
+    static LogPool open(DataSource origin, DataSource pool, int size) {
+      HikariCopy copy = new HikariCopy(origin, (HikariDataSource) pool);
+      copy.original.copyStateTo(copy);
+      copy.setPoolName("quorate-log");
+      copy.setMaximumPoolSize(size);
+      copy.setMinimumIdle(Math.min(2, size));
+      copy.setAutoCommit(true);
+      copy.setLeakDetectionThreshold(0); // The writer keeps its connection while there is work.
+      return new LogPool(copy, copy::close);
+    }
+
+    /** Follows the rotation of credentials in the application's pool. */
+    @Override
+    public Credentials getCredentials() {
+      return original.getCredentials();
+    }
+
+    @Override
+    public DataSource origin() {
+      return origin;
+    }
+  }
+}

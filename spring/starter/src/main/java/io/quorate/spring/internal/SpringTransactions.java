@@ -1,0 +1,154 @@
+package io.quorate.spring.internal;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
+
+/**
+ * Tells whether a Spring transaction can still be joined.
+ *
+ * <p>Spring's own state cannot: during the callbacks after a commit, the transaction still looks
+ * active and its connection is still bound, but no commit follows. A connection can also be bound
+ * without any transaction of its own. This class therefore listens to the transaction managers.
+ */
+public final class SpringTransactions implements BeanPostProcessor, PriorityOrdered {
+  private static final ThreadLocal<Map<ConnectionHolder, Progress>> OWNERS =
+      ThreadLocal.withInitial(WeakHashMap::new);
+
+  private static final TransactionExecutionListener LISTENER =
+      new TransactionExecutionListener() {
+        @Override
+        public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+          if (failure == null
+              && transaction.isNewTransaction()
+              && TransactionSynchronizationManager.isSynchronizationActive()) {
+            Progress progress = new Progress();
+            TransactionSynchronizationManager.registerSynchronization(progress);
+            boundHolders().forEach(holder -> OWNERS.get().putIfAbsent(holder, progress));
+          }
+        }
+      };
+
+  /** Learns of the end of one transaction before any of the application's callbacks. */
+  private static final class Progress implements TransactionSynchronization, PriorityOrdered {
+    boolean hasEnded;
+
+    @Override
+    public void afterCommit() {
+      hasEnded = true;
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+      hasEnded = true;
+    }
+
+    @Override
+    public int getOrder() {
+      return HIGHEST_PRECEDENCE;
+    }
+  }
+
+  @Override
+  public Object postProcessBeforeInitialization(Object bean, String name) {
+    if (bean instanceof AbstractPlatformTransactionManager manager
+        && !manager.getTransactionExecutionListeners().contains(LISTENER)) {
+      var listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+      listeners.addFirst(LISTENER);
+      manager.setTransactionExecutionListeners(listeners);
+    }
+    return bean;
+  }
+
+  @Override
+  public int getOrder() {
+    return LOWEST_PRECEDENCE;
+  }
+
+  /**
+   * Returns whether the caller is in a transaction that has yet to commit or roll back.
+   *
+   * @throws IllegalStateException if that cannot be known
+   */
+  public static boolean isOpen() {
+    if (!TransactionSynchronizationManager.isActualTransactionActive()
+        || !TransactionSynchronizationManager.isSynchronizationActive()) {
+      return false;
+    }
+    Progress innermost = innermost();
+    if (innermost != null) {
+      return !innermost.hasEnded;
+    }
+    if (!isInCompletionCallback()) {
+      return true;
+    }
+    // A @Transactional method that a listener calls takes part in the finished transaction.
+    if (boundHolders().map(OWNERS.get()::get).anyMatch(owner -> owner != null && owner.hasEnded)) {
+      return false;
+    }
+    throw new IllegalStateException(
+        "the current transaction may have ended already (expected: a transaction manager that is a bean, or a call before the commit)");
+  }
+
+  /** Returns the connection of an open transaction on one of the data sources. Do not close it. */
+  public static Connection connection(List<DataSource> candidates, String purpose)
+      throws SQLException {
+    for (DataSource dataSource : candidates) {
+      if (TransactionSynchronizationManager.getResource(dataSource)
+          instanceof ConnectionHolder holder) {
+        Progress owner = OWNERS.get().get(holder);
+        boolean willCommit = owner == null ? innermost() == null : !owner.hasEnded;
+        if (willCommit && !holder.getConnection().getAutoCommit()) {
+          return holder.getConnection();
+        }
+      }
+    }
+    throw new IllegalStateException(
+        purpose
+            + ": the current transaction does not cover the primary DataSource, or the one chosen"
+            + " instead (expected: one of its JdbcTransactionManager or JpaTransactionManager)");
+  }
+
+  private static @Nullable Progress innermost() {
+    if (TransactionSynchronizationManager.isSynchronizationActive()) {
+      for (TransactionSynchronization each :
+          TransactionSynchronizationManager.getSynchronizations()) {
+        if (each instanceof Progress progress) {
+          return progress;
+        }
+      }
+    }
+    return null;
+  }
+
+  private static Stream<ConnectionHolder> boundHolders() {
+    return TransactionSynchronizationManager.getResourceMap().values().stream()
+        .filter(ConnectionHolder.class::isInstance)
+        .map(ConnectionHolder.class::cast);
+  }
+
+  private static boolean isInCompletionCallback() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames.anyMatch(
+                    frame ->
+                        frame.getClassName().equals(TransactionSynchronizationUtils.class.getName())
+                            && frame.getMethodName().startsWith("invokeAfter")));
+  }
+}

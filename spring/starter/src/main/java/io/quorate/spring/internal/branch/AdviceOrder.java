@@ -1,0 +1,109 @@
+package io.quorate.spring.internal.branch;
+
+import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Refusal;
+import io.quorate.spring.Branch;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.MethodMatcher;
+import org.springframework.aop.Pointcut;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.ComposablePointcut;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.MethodMatchers;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+
+/** Arranges a proxy's advice so that the barrier commits exactly when the method has returned. */
+final class AdviceOrder {
+  static final Pointcut BRANCHES = new AnnotationMatchingPointcut(null, Branch.class, true);
+
+  /** An attribute of the invocation: what the method threw, or {@code true} if it returned. */
+  private static final String ENDING = AdviceOrder.class.getName();
+
+  private static final Set<String> VALIDATION_FAILURES =
+      Set.of(
+          "jakarta.validation.ConstraintViolationException",
+          "org.springframework.validation.method.MethodValidationException");
+
+  private AdviceOrder() {}
+
+  static int indexOfBarrier(Advised proxy) {
+    Advisor[] all = proxy.getAdvisors();
+    return IntStream.range(0, all.length)
+        .filter(i -> all[i].getAdvice() instanceof BranchInterceptor)
+        .findFirst()
+        .orElse(-1);
+  }
+
+  /**
+   * Moves transaction advice inside the barrier for {@link Branch} methods, and checks the advice
+   * there.
+   */
+  static void arrange(Advised proxy, BranchMethods methods) {
+    int barrier = indexOfBarrier(proxy);
+    for (Advisor outer : Arrays.copyOf(proxy.getAdvisors(), barrier)) {
+      if (outer instanceof PointcutAdvisor advisor
+          && outer.getAdvice() instanceof TransactionInterceptor) {
+        proxy.replaceAdvisor(
+            outer, narrowed(advisor, MethodMatchers.negate(BRANCHES.getMethodMatcher())));
+        proxy.addAdvisor(barrier + 1, narrowed(advisor, BRANCHES.getMethodMatcher()));
+      }
+    }
+    proxy.addAdvisor(barrier + 1, forBranches(call -> requireReturned(call, methods)));
+    proxy.addAdvisor(forBranches(AdviceOrder::recordEnding));
+  }
+
+  private static Advisor narrowed(PointcutAdvisor advisor, MethodMatcher methods) {
+    return new DefaultPointcutAdvisor(
+        new ComposablePointcut(advisor.getPointcut()).intersection(methods), advisor.getAdvice());
+  }
+
+  private static Advisor forBranches(MethodInterceptor advice) {
+    return new DefaultPointcutAdvisor(BRANCHES, advice);
+  }
+
+  /** An aspect that turns failures into return values must not get half of the work committed. */
+  private static @Nullable Object requireReturned(MethodInvocation call, BranchMethods methods)
+      throws Throwable {
+    ProxyMethodInvocation invocation = (ProxyMethodInvocation) call;
+    Object result;
+    try {
+      result = call.proceed();
+    } catch (RuntimeException thrown) {
+      boolean isInvalid =
+          invocation.getUserAttribute(ENDING) == null
+              && VALIDATION_FAILURES.contains(thrown.getClass().getName());
+      throw isInvalid && methods.get(call).phase() == Phase.TRY
+          ? new Refusal("invalid request: " + thrown.getMessage())
+          : thrown;
+    }
+    return switch (invocation.getUserAttribute(ENDING)) {
+      case Throwable swallowed -> throw swallowed;
+      case null ->
+          throw new IllegalStateException(
+              methods.get(call).name()
+                  + ": skipped by an aspect (expected: an aspect that calls the method or throws)");
+      default -> result;
+    };
+  }
+
+  private static @Nullable Object recordEnding(MethodInvocation call) throws Throwable {
+    Object ending = true;
+    try {
+      return call.proceed();
+    } catch (Throwable thrown) {
+      ending = thrown;
+      throw thrown;
+    } finally {
+      ((ProxyMethodInvocation) call).setUserAttribute(ENDING, ending);
+    }
+  }
+}

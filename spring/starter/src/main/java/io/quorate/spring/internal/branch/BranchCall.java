@@ -1,0 +1,30 @@
+package io.quorate.spring.internal.branch;
+
+import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Verdict;
+import org.jspecify.annotations.Nullable;
+
+/** One call to a branch method, and what the barrier has decided about it. */
+final class BranchCall {
+  final BranchMethod method;
+  final BranchRef ref;
+  final BranchRunner runner;
+
+  /** Whether the method's result is the body of an HTTP response. */
+  boolean isHandler;
+
+  /** Thrown in place of running the method, whose arguments could not be bound. */
+  @Nullable Exception invalid;
+
+  /** Whether the work is committed, by this call or an earlier one, or there is nothing to undo. */
+  boolean isCommitted;
+
+  @Nullable Verdict rejection;
+  StoredResults.@Nullable Drift drift;
+
+  BranchCall(BranchMethod method, BranchRef ref, BranchRunner runner) {
+    this.method = method;
+    this.ref = ref;
+    this.runner = runner;
+  }
+}

@@ -1,0 +1,138 @@
+package io.quorate.spring.internal.branch;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.core.internal.tx.HttpVerdicts;
+import io.quorate.core.tx.remote.ForeignText;
+import io.quorate.core.tx.remote.TxHeaders;
+import io.quorate.spring.Branch;
+import io.quorate.spring.internal.SingleUse;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.web.method.HandlerMethod;
+
+/**
+ * One HTTP request, and the check that its response agrees with the barrier.
+ *
+ * <p>A coordinator takes 2xx for a commit and a try's 409 for a final refusal, and some clients
+ * take the target of a redirect for the result. Filters, exception handlers and error pages can
+ * produce all three without asking the barrier.
+ */
+final class BranchExchange {
+  private static final Logger LOG = LoggerFactory.getLogger(Branch.class);
+
+  /** The response for an exception, if that very exception leaves the controller. */
+  record Rejection(RuntimeException reason, HttpVerdicts.Response response) {}
+
+  final SingleUse changes = new SingleUse();
+  private final HttpServletRequest request;
+  private final BranchRoutes routes;
+  private BranchRoutes.@Nullable Kind route;
+
+  /** The controller's method, once all filters and interceptors have admitted the request. */
+  @Nullable HandlerMethod handler;
+
+  /** The last call with the reference in the request's headers. */
+  @Nullable BranchCall call;
+
+  @Nullable Rejection rejection;
+
+  /** See {@link BranchCall#invalid}. */
+  @Nullable Exception invalid;
+
+  @Nullable Exception failure;
+  boolean isErrorPage;
+
+  private BranchExchange(HttpServletRequest request, BranchRoutes routes) {
+    this.request = request;
+    this.routes = routes;
+  }
+
+  static BranchExchange of(HttpServletRequest request, BranchRoutes routes) {
+    if (request.getAttribute(BranchExchange.class.getName()) instanceof BranchExchange known) {
+      return known;
+    }
+    BranchExchange exchange = new BranchExchange(request, routes);
+    request.setAttribute(BranchExchange.class.getName(), exchange);
+    return exchange;
+  }
+
+  void setRoute(BranchRoutes.Kind kind) {
+    route = kind;
+  }
+
+  BranchRoutes.Kind route() {
+    if (route == null) {
+      route = routes.lookUp(request);
+    }
+    return route;
+  }
+
+  /** Returns whether a response with this status must wait for {@link #finish}. */
+  boolean needsCheck(int status) {
+    if (call == null && route() == BranchRoutes.Kind.OTHER) {
+      return false;
+    }
+    boolean isForBarrier = call != null || route() == BranchRoutes.Kind.BRANCH;
+    return switch (status / 100) {
+      case 2 -> !hasSucceeded() || (call != null && call.drift != null);
+      case 3 -> status != 304 && BranchRoutes.isFromStep(request) && !hasSucceeded();
+      default -> status == 409 && isForBarrier && "try".equals(request.getHeader(TxHeaders.PHASE));
+    };
+  }
+
+  private boolean hasSucceeded() {
+    return failure == null
+        && !isErrorPage
+        && (call == null
+            ? handler != null && route() != BranchRoutes.Kind.BRANCH
+            : call.isCommitted);
+  }
+
+  /** Sends the application's response, or one that the barrier's state justifies. */
+  void finish(HeldResponse response) throws IOException {
+    int status = response.getStatus();
+    if (!needsCheck(status)) {
+      response.release();
+    } else if (call != null && call.rejection != null) {
+      response.replace(HttpVerdicts.render(call.rejection));
+    } else if (status / 100 == 3) {
+      overrule(response, status, "redirected to " + response.getHeader("Location"));
+    } else if (status == 409 || !hasSucceeded()) {
+      overrule(
+          response,
+          500,
+          "status " + status + " did not come from the barrier: " + response.summary());
+    } else {
+      replay(response, requireNonNull(call));
+    }
+  }
+
+  /** Puts the stored bytes in place of the decoded result, which may be inside an envelope. */
+  private void replay(HeldResponse response, BranchCall duplicate) throws IOException {
+    StoredResults.Drift drift = requireNonNull(duplicate.drift);
+    if (response.substitute(drift.reencoded(), drift.stored())
+        || !drift.isLossy()
+        || !duplicate.isHandler) {
+      response.release();
+    } else {
+      overrule(
+          response,
+          500,
+          "the stored result cannot be restored (expected: a type whose properties Jackson can all set)");
+    }
+  }
+
+  private void overrule(HeldResponse response, int status, String cause) throws IOException {
+    LOG.warn(
+        "response replaced path={} cause={}",
+        ForeignText.reason(request.getRequestURI()),
+        ForeignText.reason(cause),
+        failure);
+    response.replace(HttpVerdicts.text(status, Map.of(), cause));
+  }
+}

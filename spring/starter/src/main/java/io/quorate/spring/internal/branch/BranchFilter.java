@@ -1,0 +1,64 @@
+package io.quorate.spring.internal.branch;
+
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.web.util.WebUtils;
+
+/** Applies the check of {@link BranchExchange} after all other filters have had the response. */
+record BranchFilter(BranchRoutes routes) implements Filter {
+  /** Precedes even an application's filter with the highest precedence. It reads only headers. */
+  static final class Registration extends FilterRegistrationBean<BranchFilter>
+      implements PriorityOrdered {
+    Registration(BranchRoutes routes) {
+      super(new BranchFilter(routes));
+      setOrder(HIGHEST_PRECEDENCE);
+      // The container ends the response after a forward, so the check cannot wait any longer.
+      setDispatcherTypes(
+          DispatcherType.REQUEST,
+          DispatcherType.FORWARD,
+          DispatcherType.ASYNC,
+          DispatcherType.ERROR);
+    }
+  }
+
+  @Override
+  public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+      throws IOException, ServletException {
+    if (!(request instanceof HttpServletRequest http) || !routes.mayConcern(http)) {
+      chain.doFilter(request, response);
+      return;
+    }
+    BranchExchange exchange = BranchExchange.of(http, routes);
+    exchange.isErrorPage |= request.getDispatcherType() == DispatcherType.ERROR;
+    // A forward or an asynchronous dispatch brings the response of the first one along.
+    HeldResponse earlier = WebUtils.getNativeResponse(response, HeldResponse.class);
+    HeldResponse held =
+        earlier != null
+            ? earlier
+            : new HeldResponse(
+                (HttpServletResponse) response,
+                status -> exchange.needsCheck(status) && !request.isAsyncStarted());
+    try {
+      chain.doFilter(request, earlier == null ? held : response);
+    } finally {
+      BranchRoutes.Kind unused = exchange.route(); // An error page has another path.
+    }
+    if (held.isFinal()) {
+      return;
+    }
+    if (request.isAsyncStarted() || held.getResponse().isCommitted()) {
+      held.release();
+    } else {
+      exchange.finish(held);
+    }
+  }
+}

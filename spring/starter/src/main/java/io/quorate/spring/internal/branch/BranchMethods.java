@@ -1,0 +1,112 @@
+package io.quorate.spring.internal.branch;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.spring.Branch;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.aopalliance.intercept.MethodInvocation;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.MethodClassKey;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Checks the {@link Branch} methods of all beans at start-up, and prepares their barrier. */
+public final class BranchMethods implements BeanPostProcessor, SmartInitializingSingleton {
+  private final Map<MethodClassKey, BranchMethod> methods = new ConcurrentHashMap<>();
+  private final Set<String> participants = ConcurrentHashMap.newKeySet();
+  private final Set<Class<?>> inspected = ConcurrentHashMap.newKeySet();
+  private final ObjectProvider<BranchRunners> runners;
+
+  public BranchMethods(ObjectProvider<BranchRunners> runners) {
+    this.runners = runners;
+  }
+
+  /**
+   * Returns the advisor, which runs inside method security because that must see duplicates too.
+   */
+  public Advisor advisor(BeanFactory beans) {
+    var advisor =
+        new DefaultPointcutAdvisor(
+            AdviceOrder.BRANCHES,
+            new BranchInterceptor(
+                this,
+                SingletonSupplier.of(runners::getObject),
+                SingletonSupplier.of(
+                    () ->
+                        beans
+                            .getBeanProvider(BranchInterceptor.Request.class)
+                            .getIfAvailable(() -> BranchInterceptor.Request.NONE))));
+    advisor.setOrder(Ordered.LOWEST_PRECEDENCE - 1);
+    return advisor;
+  }
+
+  /** Returns whether the bean with this name has a {@link Branch} method. */
+  boolean isParticipant(String beanName) {
+    return participants.contains(beanName);
+  }
+
+  boolean isEmpty() {
+    return methods.isEmpty();
+  }
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    if (bean instanceof Advised proxy && AdviceOrder.indexOfBarrier(proxy) >= 0) {
+      participants.add(name);
+      AdviceOrder.arrange(proxy, this);
+    }
+    return bean;
+  }
+
+  BranchMethod get(MethodInvocation call) {
+    return get(call.getMethod(), AopUtils.getTargetClass(requireNonNull(call.getThis())));
+  }
+
+  private BranchMethod get(Method method, Class<?> beanClass) {
+    return methods.computeIfAbsent(
+        new MethodClassKey(method, beanClass),
+        key -> BranchMethod.of(AopUtils.getMostSpecificMethod(method, beanClass), beanClass));
+  }
+
+  @Override
+  public Object postProcessBeforeInitialization(Object bean, String name) {
+    Class<?> type = ClassUtils.getUserClass(bean);
+    if (inspected.add(type) && AnnotationUtils.isCandidateClass(type, Branch.class)) {
+      for (Method method : declaredMethods(type)) {
+        if (AnnotatedElementUtils.hasAnnotation(method, Branch.class)) {
+          BranchMethod unused = get(method, type);
+        }
+      }
+    }
+    return bean;
+  }
+
+  private static Method[] declaredMethods(Class<?> type) {
+    try {
+      return ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS);
+    } catch (IllegalStateException namesAbsentClass) {
+      return new Method[0]; // A library's bean with an optional dependency.
+    }
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    for (BranchMethod method : methods.values()) {
+      BranchRunner unused = runners.getObject().get(method.manager());
+    }
+  }
+}

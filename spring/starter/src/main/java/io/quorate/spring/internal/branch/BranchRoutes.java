@@ -1,0 +1,108 @@
+package io.quorate.spring.internal.branch;
+
+import io.quorate.core.tx.remote.TxHeaders;
+import io.quorate.spring.Branch;
+import io.quorate.spring.internal.SingleUse;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.http.server.RequestPath;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.servlet.HandlerExecutionChain;
+import org.springframework.web.servlet.HandlerMapping;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
+import org.springframework.web.util.ServletRequestPathUtils;
+
+/** Tells whether a request is for a {@link Branch} method. Thread-safe. */
+final class BranchRoutes {
+  /** How a route is related to the barrier. */
+  enum Kind {
+    /** The controller's method has the annotation. */
+    BRANCH,
+    /**
+     * A step's change that may be meant for a branch: the controller depends on one, or is missing.
+     */
+    INDIRECT,
+    OTHER
+  }
+
+  private final Map<Class<?>, Boolean> dependents = new ConcurrentHashMap<>();
+  private final ConfigurableListableBeanFactory beans;
+  private final BranchMethods methods;
+
+  BranchRoutes(ConfigurableListableBeanFactory beans, BranchMethods methods) {
+    this.beans = beans;
+    this.methods = methods;
+  }
+
+  static boolean isFromStep(HttpServletRequest request) {
+    return request.getHeader(TxHeaders.ID) != null;
+  }
+
+  static boolean isChangeFromStep(HttpServletRequest request) {
+    return isFromStep(request) && SingleUse.isChange(request.getMethod());
+  }
+
+  /** With lazy initialization, the first request from a step precedes its bean. */
+  boolean mayConcern(HttpServletRequest request) {
+    return !methods.isEmpty() || isFromStep(request);
+  }
+
+  Kind of(HttpServletRequest request, @Nullable Object handler) {
+    if (!(handler instanceof HandlerMethod method)) {
+      return Kind.OTHER;
+    }
+    if (method.hasMethodAnnotation(Branch.class)) {
+      return Kind.BRANCH;
+    }
+    return isChangeFromStep(request)
+            && dependents.computeIfAbsent(method.getBeanType(), this::dependsOnParticipant)
+        ? Kind.INDIRECT
+        : Kind.OTHER;
+  }
+
+  /** Classifies a request that a filter or an interceptor has kept from its controller. */
+  Kind lookUp(HttpServletRequest request) {
+    Object handler = isFromStep(request) ? findHandler(request) : null;
+    return of(
+        request,
+        handler == null
+            ? request.getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE)
+            : handler);
+  }
+
+  private @Nullable Object findHandler(HttpServletRequest request) {
+    var previous = (RequestPath) request.getAttribute(ServletRequestPathUtils.PATH_ATTRIBUTE);
+    try {
+      ServletRequestPathUtils.parseAndCache(request);
+      for (var mapping : beans.getBeansOfType(RequestMappingHandlerMapping.class).values()) {
+        HandlerExecutionChain chain = mapping.getHandler(request);
+        if (chain != null) {
+          return chain.getHandler();
+        }
+      }
+      return null;
+    } catch (Exception noMatch) {
+      return null;
+    } finally {
+      ServletRequestPathUtils.setParsedRequestPath(previous, request);
+    }
+  }
+
+  private boolean dependsOnParticipant(Class<?> controller) {
+    Set<String> seen = new HashSet<>();
+    Deque<String> open = new ArrayDeque<>(List.of(beans.getBeanNamesForType(controller)));
+    while (!open.isEmpty()) {
+      Stream.of(beans.getDependenciesForBean(open.pop())).filter(seen::add).forEach(open::push);
+    }
+    return seen.stream().anyMatch(methods::isParticipant);
+  }
+}

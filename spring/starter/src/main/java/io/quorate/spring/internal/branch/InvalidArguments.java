@@ -1,0 +1,106 @@
+package io.quorate.spring.internal.branch;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.MessageSourceResolvable;
+import org.springframework.core.MethodParameter;
+import org.springframework.http.converter.HttpMessageNotReadableException;
+import org.springframework.validation.BindException;
+import org.springframework.validation.FieldError;
+import org.springframework.web.bind.MissingServletRequestParameterException;
+import org.springframework.web.bind.support.WebDataBinderFactory;
+import org.springframework.web.context.request.NativeWebRequest;
+import org.springframework.web.context.request.ServletWebRequest;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.method.annotation.HandlerMethodValidationException;
+import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
+import org.springframework.web.method.support.HandlerMethodArgumentResolverComposite;
+import org.springframework.web.method.support.HandlerMethodReturnValueHandlerComposite;
+import org.springframework.web.method.support.ModelAndViewContainer;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
+import org.springframework.web.servlet.mvc.method.annotation.ServletInvocableHandlerMethod;
+import org.springframework.web.servlet.mvc.method.annotation.ServletRequestDataBinderFactory;
+
+/**
+ * Takes a request whose arguments cannot be bound to the barrier all the same. A try must be
+ * refused durably, a duplicate must get its stored result, and the cancel of a refused try must
+ * succeed.
+ *
+ * <p>The call goes through the controller's proxy, so that method security still decides first. The
+ * method itself never runs.
+ */
+final class InvalidArguments {
+  private InvalidArguments() {}
+
+  /** Returns what is wrong with the request, or {@code null} if sending it again could succeed. */
+  static @Nullable String describe(Exception thrown) {
+    return switch (thrown) {
+      case BindException invalid -> describe(invalid.getAllErrors());
+      case HandlerMethodValidationException invalid -> describe(invalid.getAllErrors());
+      case MethodArgumentTypeMismatchException mismatch ->
+          mismatch.getName() + " has the wrong type";
+      case MissingServletRequestParameterException missing ->
+          missing.getParameterName() + " is missing";
+      case HttpMessageNotReadableException unreadable ->
+          isTransportFailure(unreadable.getMostSpecificCause()) ? null : unreadable.getMessage();
+      default -> null;
+    };
+  }
+
+  private static String describe(List<? extends MessageSourceResolvable> errors) {
+    return errors.stream()
+        .map(
+            error ->
+                (error instanceof FieldError field ? field.getField() + " " : "")
+                    + error.getDefaultMessage())
+        .sorted()
+        .collect(Collectors.joining(", "));
+  }
+
+  private static boolean isTransportFailure(Throwable cause) {
+    return cause instanceof IOException && !cause.getClass().getName().startsWith("com.fasterxml.");
+  }
+
+  /** Calls the handler with the arguments that can be bound, and writes its result. */
+  static void dispatch(
+      RequestMappingHandlerAdapter adapter,
+      HandlerMethod handler,
+      ServletWebRequest request,
+      Exception thrown)
+      throws Exception {
+    var resolvers =
+        new HandlerMethodArgumentResolverComposite() {
+          @Override
+          public @Nullable Object resolveArgument(
+              MethodParameter parameter,
+              @Nullable ModelAndViewContainer model,
+              NativeWebRequest from,
+              @Nullable WebDataBinderFactory binders) {
+            try {
+              return super.resolveArgument(parameter, model, from, binders);
+            } catch (Exception unbound) {
+              return substitute(parameter.getParameterType(), thrown);
+            }
+          }
+        };
+    var method = new ServletInvocableHandlerMethod(handler);
+    method.setHandlerMethodArgumentResolvers(
+        resolvers.addResolvers(adapter.getArgumentResolvers()));
+    method.setHandlerMethodReturnValueHandlers(
+        new HandlerMethodReturnValueHandlerComposite()
+            .addHandlers(adapter.getReturnValueHandlers()));
+    method.setDataBinderFactory(
+        new ServletRequestDataBinderFactory(null, adapter.getWebBindingInitializer()));
+    method.invokeAndHandle(request, new ModelAndViewContainer());
+  }
+
+  /** The body can be read only once, but an access rule may refer to it. */
+  private static @Nullable Object substitute(Class<?> type, Exception thrown) {
+    if (thrown instanceof BindException invalid && type.isInstance(invalid.getTarget())) {
+      return invalid.getTarget();
+    }
+    return java.lang.reflect.Array.get(java.lang.reflect.Array.newInstance(type, 1), 0);
+  }
+}

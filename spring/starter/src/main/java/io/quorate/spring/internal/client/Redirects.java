@@ -1,0 +1,82 @@
+package io.quorate.spring.internal.client;
+
+import static java.util.Objects.requireNonNull;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Keeps the clients that Spring Boot builds from following redirects within steps. An interceptor
+ * sees only the last response, so a login page would pass for the participant's result.
+ *
+ * <p>Redirects are a setting of the whole client. Each client therefore gets a twin with the same
+ * settings but without redirects, which is built when a step first needs it. The types of these
+ * settings differ between Spring Boot 3 and 4, so they are changed by reflection.
+ */
+final class Redirects {
+  private Redirects() {}
+
+  /**
+   * Wraps a builder of request factories or connectors.
+   *
+   * @param combine returns a client that chooses between the usual one and its twin
+   */
+  static Object wrap(
+      Class<?> builderType, Object builder, BiFunction<Object, Supplier<Object>, Object> combine) {
+    return Proxy.newProxyInstance(
+        builderType.getClassLoader(),
+        new Class<?>[] {builderType},
+        (proxy, method, arguments) -> {
+          if (!method.getName().equals("build")) {
+            Object result = ReflectionUtils.invokeMethod(method, builder, arguments);
+            return builderType.isInstance(result)
+                ? wrap(builderType, requireNonNull(result), combine)
+                : result;
+          }
+          if (method.getParameterCount() == 0) {
+            return InvocationHandler.invokeDefault(proxy, method);
+          }
+          Object settings =
+              arguments[0] == null
+                  ? invoke(find(method.getParameterTypes()[0], "defaults"), null)
+                  : arguments[0];
+          return combine.apply(
+              invoke(method, builder, settings),
+              SingletonSupplier.of(() -> invoke(method, builder, withoutRedirects(settings))));
+        });
+  }
+
+  static Object combineFactories(Object usual, Supplier<Object> twin) {
+    return (ClientHttpRequestFactory)
+        (url, method) ->
+            ((ClientHttpRequestFactory) (ServiceCall.isSendingForStep() ? twin.get() : usual))
+                .createRequest(url, method);
+  }
+
+  private static Object withoutRedirects(Object settings) {
+    Method with = find(settings.getClass(), "withRedirects");
+    return invoke(
+        with,
+        settings,
+        Stream.of(with.getParameterTypes()[0].getEnumConstants())
+            .filter(value -> value.toString().equals("DONT_FOLLOW"))
+            .toArray());
+  }
+
+  private static Method find(Class<?> type, String name) {
+    return ClassUtils.getMethod(type, name, (Class<?>[]) null);
+  }
+
+  static Object invoke(Method method, @Nullable Object target, Object... arguments) {
+    return requireNonNull(ReflectionUtils.invokeMethod(method, target, arguments));
+  }
+}
