@@ -3,9 +3,10 @@ spring:
   datasource:
     url: jdbc:postgresql://localhost/orders
     username: postgres
-  jpa.open-in-view: false
+  jpa.open-in-view: true # The default; Spring Boot warns unless it is stated.
 
 quorate:
+  saga-namespace: orders
   log.initialize-schema: always
   registry.etcd: http://127.0.0.1:2379
 

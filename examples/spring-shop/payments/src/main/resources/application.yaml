@@ -3,7 +3,7 @@ spring:
   datasource:
     url: jdbc:postgresql://localhost/payments
     username: postgres
-  jpa.open-in-view: false
+  jpa.open-in-view: true # The default; Spring Boot warns unless it is stated.
 
 quorate:
   barrier.initialize-schema: always

@@ -1,5 +1,6 @@
 package com.example.local;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import java.net.URI;
@@ -7,6 +8,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -42,7 +44,13 @@ record Client(int port) {
 
   /** Returns the body of the response, or nothing if the request fails. */
   String get(String path) {
-    return requireNonNullElse(send(request(path), 200), "");
+    HttpRequest.Builder request = request(path);
+    if (path.startsWith("/actuator/sagas")) {
+      request.header(
+          "Authorization",
+          "Basic " + Base64.getEncoder().encodeToString("operator:local".getBytes(UTF_8)));
+    }
+    return requireNonNullElse(send(request, 200), "");
   }
 
   static String newTraceId() {

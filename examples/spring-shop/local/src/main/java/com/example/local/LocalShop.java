@@ -51,6 +51,8 @@ final class LocalShop implements AutoCloseable {
   private List<String> properties(String name) {
     return List.of(
         "server.address=127.0.0.1",
+        "shop.service-password=local-service",
+        "shop.operator-password=local",
         "spring.datasource.url=jdbc:postgresql://127.0.0.1:%d/%s"
             .formatted(postgres.getPort(), name),
         "quorate.registry.etcd=" + etcd.endpoint(),

@@ -3,6 +3,7 @@ package com.example.orders;
 import io.quorate.core.tx.runtime.ReusedIdException;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.spring.Sagas;
+import jakarta.validation.Valid;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.transaction.annotation.Transactional;
@@ -33,7 +34,7 @@ class OrderController {
   @PostMapping("/orders")
   @ResponseStatus(HttpStatus.ACCEPTED)
   @Transactional
-  void place(@RequestBody Order order) {
+  void place(@Valid @RequestBody Order order) {
     orders.add(order.id(), order.customer(), order.cents());
     sagas.start(placeOrder, order.id(), order);
   }

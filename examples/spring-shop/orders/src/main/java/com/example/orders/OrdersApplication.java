@@ -1,5 +1,6 @@
 package com.example.orders;
 
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
@@ -15,7 +16,8 @@ public class OrdersApplication {
   }
 
   @Bean
-  Payments payments(RestClient.Builder http) {
+  Payments payments(RestClient.Builder http, @Value("${shop.service-password}") String password) {
+    http.defaultHeaders(headers -> headers.setBasicAuth("orders", password));
     return HttpServiceProxyFactory.builderFor(RestClientAdapter.create(http.build()))
         .build()
         .createClient(Payments.class);

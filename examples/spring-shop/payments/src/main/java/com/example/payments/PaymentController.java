@@ -1,8 +1,10 @@
 package com.example.payments;
 
 import io.quorate.core.tx.Phase;
-import io.quorate.core.tx.Refusal;
 import io.quorate.spring.Branch;
+import jakarta.validation.Valid;
+import jakarta.validation.constraints.NotBlank;
+import jakarta.validation.constraints.Positive;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -15,7 +17,7 @@ class PaymentController {
   private static final Logger LOG = LoggerFactory.getLogger(PaymentController.class);
   private static final long LIMIT_CENTS = 50_000;
 
-  record Payment(String id, String customer, long cents) {}
+  record Payment(String id, @NotBlank String customer, @Positive long cents) {}
 
   private final AccountRepository accounts;
 
@@ -24,29 +26,29 @@ class PaymentController {
   }
 
   @PostMapping("/holds")
-  @Branch(Phase.TRY)
-  void hold(@RequestBody Payment payment) {
+  @Branch(value = Phase.TRY, refuseOn = PaymentDeclined.class)
+  void hold(@Valid @RequestBody Payment payment) {
     Account customer = lock(payment.customer());
     customer.available -= payment.cents();
     customer.held += payment.cents();
     if (customer.available < 0) {
-      throw new Refusal("insufficient funds"); // Rolls back the changes above.
+      throw new PaymentDeclined("insufficient funds"); // Rolls back the changes above.
     }
   }
 
   @PostMapping("/releases")
   @Branch(Phase.CANCEL)
-  void release(@RequestBody Payment payment) {
+  void release(@Valid @RequestBody Payment payment) {
     Account customer = lock(payment.customer());
     customer.held -= payment.cents();
     customer.available += payment.cents();
   }
 
   @PostMapping("/captures")
-  @Branch(Phase.TRY)
-  void capture(@RequestBody Payment payment) {
+  @Branch(value = Phase.TRY, refuseOn = PaymentDeclined.class)
+  void capture(@Valid @RequestBody Payment payment) {
     if (payment.cents() > LIMIT_CENTS) {
-      throw new Refusal("over the limit");
+      throw new PaymentDeclined("over the limit");
     }
     lock(payment.customer()).held -= payment.cents();
     lock("shop").available += payment.cents();
@@ -54,6 +56,6 @@ class PaymentController {
   }
 
   private Account lock(String name) {
-    return accounts.findByName(name).orElseThrow(() -> new Refusal("no account " + name));
+    return accounts.findByName(name).orElseThrow(() -> new PaymentDeclined("no account " + name));
   }
 }
