@@ -42,6 +42,8 @@ final class Application {
       case "discovery" -> UseDiscovery.run(echo, etcd);
       case "jetcd" -> UseJetcd.run(etcd);
       case "spring" -> UseSpring.run(etcd);
+      case "starter" -> UseStarter.run();
+      case "kotlin" -> UseKotlin.run(directory);
       case "gateway" -> UseGateway.run(directory);
       case "raft" -> UseRaft.run(directory);
       case "etcd" -> UseEmbeddedEtcd.run();

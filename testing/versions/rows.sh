@@ -25,7 +25,12 @@ plain='quorate-registry quorate-resilience io.micrometer:micrometer-core:1.15.0'
 everything='quorate-registry quorate-gateway quorate-etcd quorate-saga quorate-tcc quorate-twopc'
 all_features='linkage discovery gateway raft etcd'
 
-# The application is compiled against this row, which has every library.
+starter='quorate-spring-boot-starter com.h2database:h2 org.springframework.cloud:spring-cloud-starter-openfeign '
+starter+=$(echo org.springframework.boot:spring-boot-starter-{web,data-jpa})
+clients=$(echo org.springframework.boot:spring-boot-starter-{restclient,webclient})
+
+# The application is compiled against these two rows, which together have every library.
+row starter-4.2 "$(boot 4.2.0 2026.0.0)" "$starter $clients" starter
 row boot-4.2 "$(boot 4.2.0 2026.0.0)" "$spring $everything $jetcd" "$all_features spring jetcd"
 
 row boot-3.5.0 "$(boot 3.5.0 2025.0.0)" "$spring quorate-gateway" 'linkage spring discovery gateway'
@@ -33,6 +38,10 @@ row boot-3.5 "$(boot 3.5.16 2025.0.0)" "$spring $everything" "$all_features spri
 row boot-4.0 "$(boot 4.0.8 2025.1.5)" "$spring" 'linkage spring discovery'
 row boot-4.1.0 "$(boot 4.1.0 2025.1.5)" "$spring $everything" "$all_features spring"
 row spring-grpc org.springframework.grpc:spring-grpc-dependencies:1.0.3 "$everything" "$all_features"
+
+row starter-3.5 "$(boot 3.5.0 2025.0.0)" "$starter org.springframework:spring-webflux io.github.openfeign:feign-hc5" starter
+row starter-4.0 "$(boot 4.0.8 2025.1.5)" "$starter $clients" starter
+row kotlin "org.jetbrains.kotlin:kotlin-bom:2.2.21 $(boot 4.2.0 2026.0.0)" "$starter org.jetbrains.kotlin:kotlin-compiler-embeddable:2.2.21" kotlin
 
 row jetcd-first '' "$jetcd $plain" 'linkage jetcd discovery'
 row jetcd-last '' "$plain $jetcd" 'jetcd discovery'

@@ -1,18 +1,24 @@
 package io.quorate.saga;
 
 import static io.quorate.testsupport.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -98,5 +104,44 @@ class NamespaceTest {
       assertThat(sagas.run(plain, new TxId("x".repeat(122)), "lamp"))
           .isInstanceOf(Outcome.Pending.class);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop,1,true", "store,2,false"})
+  void two_applications_share_a_charge_only_in_one_namespace_and_with_a_warning(
+      String second, int charges, boolean warns) throws Exception {
+    JdbcDataSource source = new JdbcDataSource();
+    source.setURL("jdbc:h2:mem:" + UUID.randomUUID());
+    AtomicInteger charged = new AtomicInteger();
+    var order =
+        SagaDefinition.named("order", 1, String.class)
+            .then(
+                Step.on(String.class)
+                    .pivot(
+                        "charge",
+                        (call, input) ->
+                            Barrier.h2()
+                                .execute(
+                                    source,
+                                    call.branch(),
+                                    on -> new byte[charged.incrementAndGet()])))
+            .build();
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    PrintStream before = System.err;
+    System.setErr(new PrintStream(log, true, UTF_8));
+    try (Connection connection = source.getConnection();
+        TestSagas one = TestSagas.open(order.inNamespace("shop"));
+        TestSagas other = TestSagas.open(order.inNamespace(second))) {
+      Barrier.h2().createTable(connection);
+      one.run(order, ID, "lamp");
+      other.advance(Duration.ofSeconds(1));
+      other.run(order, ID, "desk");
+    } finally {
+      System.setErr(before);
+    }
+
+    assertThat(charged).hasValue(charges);
+    assertThat(log.toString(UTF_8).contains("id used by two transactions key=shop::42"))
+        .isEqualTo(warns);
   }
 }

@@ -17,11 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -173,22 +170,5 @@ class BranchResponseTest {
 
     assertThat(response.statusCode()).isEqualTo(200);
     assertThat(response.body()).contains(body);
-  }
-
-  @Test
-  @ExtendWith(OutputCaptureExtension.class)
-  void the_barrier_warns_if_two_transactions_have_the_same_id(CapturedOutput output) {
-    attempt("/charges", "1", "");
-    attempt("/charges", "1", "");
-    assertThat(output).doesNotContain("id used by two");
-
-    new SagaTester(List::of, Instant.parse("2100-01-02T00:00:00Z"))
-        .callAsStep(
-            id,
-            "charge",
-            Phase.TRY,
-            () -> context.getBean(Bank.Ledger.class).book(new Bank.Charge(id, 2, "")));
-
-    assertThat(output).contains("id used by two transactions key=" + id);
   }
 }

@@ -1,0 +1,28 @@
+// Kotlin types for UseKotlin.java, which compiles this file.
+import io.quorate.core.tx.Phase
+import io.quorate.spring.Branch
+
+@JvmInline value class Sku(val code: String)
+
+sealed interface Payment
+
+data class Card(val number: String) : Payment
+
+data class Line(val sku: Sku, private val count: Int = 1)
+
+data class Basket(
+    val customer: String,
+    internal val note: String?,
+    val lines: List<Line>,
+    val payment: Payment,
+) {
+  val size = lines.size
+
+  companion object {
+    @JvmStatic fun sample(): Basket = Basket("c1", null, listOf(Line(Sku("lamp"), 2)), Card("4242"))
+  }
+}
+
+open class Suspending {
+  @Branch(Phase.TRY) open suspend fun hold() {}
+}

@@ -1,0 +1,63 @@
+import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.codec.PayloadException;
+import io.quorate.spring.BranchAutoConfiguration;
+import java.io.PrintStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.springframework.beans.BeansException;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+
+/** Kotlin's data classes are payloads, and a suspending function cannot be a branch. */
+final class UseKotlin {
+  private UseKotlin() {}
+
+  static void run(Path directory) throws Exception {
+    String[] arguments = {
+      "-Werror",
+      "-no-stdlib",
+      "-jvm-target",
+      "21",
+      "-cp",
+      System.getProperty("java.class.path"),
+      "-d",
+      directory.toString(),
+      "testing/versions/Payloads.kt"
+    };
+    Class<?> compiler = Class.forName("org.jetbrains.kotlin.cli.jvm.K2JVMCompiler");
+    Object exit =
+        compiler
+            .getMethod("exec", PrintStream.class, String[].class)
+            .invoke(compiler.getConstructor().newInstance(), System.out, arguments);
+    Application.expect(exit.toString().equals("OK"), exit);
+    try (var loader = new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
+      store(loader.loadClass("Basket"));
+      try {
+        new AnnotationConfigApplicationContext(
+                BranchAutoConfiguration.class, loader.loadClass("Suspending"))
+            .close();
+        throw new AssertionError("suspend was accepted");
+      } catch (BeansException rejected) {
+        Application.expect(rejected.getMessage().contains("without suspend"), rejected);
+      }
+    }
+  }
+
+  private static <T> void store(Class<T> type) throws Exception {
+    Codec<T> codec = Codec.of(type);
+    T basket = type.cast(type.getMethod("sample").invoke(null));
+    String json = new String(codec.encode(basket), StandardCharsets.UTF_8);
+    Application.expect(
+        json.startsWith("{\"customer\":\"c1\",\"lines\":[{\"sku\":\"lamp\",\"count\":2}],")
+            && !json.contains("size"),
+        json);
+    Application.expect(codec.decode(codec.encode(basket)).equals(basket), json);
+    try {
+      throw new AssertionError(
+          codec.decode(json.replace("customer", "other").getBytes(StandardCharsets.UTF_8)));
+    } catch (PayloadException missing) {
+      Application.expect(missing.getMessage().contains("customer"), missing);
+    }
+  }
+}
