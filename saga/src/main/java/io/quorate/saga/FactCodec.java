@@ -15,10 +15,10 @@ import io.quorate.core.tx.codec.RecordFields;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -57,32 +57,30 @@ final class FactCodec {
 
   private FactCodec() {}
 
-  /** A {@code ByteArrayOutputStream} without its lock, which would be taken for every field. */
-  private static final class Buffer extends OutputStream {
-    private byte[] bytes = new byte[128];
-    private int size;
+  /** Writes without the lock that would otherwise be taken for every field. */
+  @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+  private static final class Buffer extends ByteArrayOutputStream {
+    Buffer() {
+      super(128);
+    }
 
     @Override
     public void write(int value) {
       reserve(1);
-      bytes[size++] = (byte) value;
+      buf[count++] = (byte) value;
     }
 
     @Override
     public void write(byte[] source, int offset, int length) {
       reserve(length);
-      System.arraycopy(source, offset, bytes, size, length);
-      size += length;
+      System.arraycopy(source, offset, buf, count, length);
+      count += length;
     }
 
     private void reserve(int length) {
-      if (length > bytes.length - size) {
-        bytes = Arrays.copyOf(bytes, Math.max(2 * size, Math.addExact(size, length)));
+      if (length > buf.length - count) {
+        buf = Arrays.copyOf(buf, Math.max(2 * count, Math.addExact(count, length)));
       }
-    }
-
-    byte[] toByteArray() {
-      return Arrays.copyOf(bytes, size);
     }
   }
 

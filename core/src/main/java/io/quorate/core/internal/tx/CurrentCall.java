@@ -1,7 +1,9 @@
 package io.quorate.core.internal.tx;
 
 import io.quorate.core.tx.BranchRef;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +15,7 @@ public final class CurrentCall {
   private static final ThreadLocal<@Nullable CurrentCall> RUNNING = new ThreadLocal<>();
 
   private final BranchRef ref;
-  private @Nullable Object attachment;
+  private final AtomicReference<@Nullable Object> attachment = new AtomicReference<>();
 
   private CurrentCall(BranchRef ref) {
     this.ref = ref;
@@ -52,10 +54,7 @@ public final class CurrentCall {
   }
 
   /** Returns the interceptors' state for this attempt, which is the first value offered. */
-  public synchronized Object attach(Object initial) {
-    if (attachment == null) {
-      attachment = initial;
-    }
-    return attachment;
+  public Object attach(Object initial) {
+    return Objects.requireNonNullElse(attachment.compareAndExchange(null, initial), initial);
   }
 }

@@ -1,10 +1,10 @@
 package io.quorate.spring.internal;
 
 import io.quorate.core.internal.tx.CurrentCall;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Rejects a second change that one step makes at the same participant. Both would have the same
@@ -15,7 +15,7 @@ public final class SingleUse {
 
   private record Use(String operation, Object arguments) {}
 
-  private final Map<String, Use> uses = new HashMap<>();
+  private final Map<String, Use> uses = new ConcurrentHashMap<>();
 
   /** Returns whether an HTTP method can change something. */
   public static boolean isChange(String httpMethod) {
@@ -30,7 +30,7 @@ public final class SingleUse {
   /**
    * Records a change, and returns false if it repeats one with equal arguments, which is a retry.
    */
-  public synchronized boolean claim(String participant, String operation, Object arguments) {
+  public boolean claim(String participant, String operation, Object arguments) {
     Use first = uses.putIfAbsent(participant, new Use(operation, arguments));
     if (first == null) {
       return true;

@@ -103,7 +103,7 @@ final class JdbcLogSchemaTest {
       request.setAutoCommit(false);
 
       assertThatThrownBy(() -> log.append(request, due(begin(ID), log.now())))
-          .hasMessageContaining("cross-database");
+          .hasMessageContaining("which holds the log");
     }
   }
 
