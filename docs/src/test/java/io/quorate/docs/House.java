@@ -127,6 +127,7 @@ final class House {
                   "com.zaxxer.hikari.",
                   "feign.",
                   "org.hibernate.",
+                  "org.reactivestreams.",
                   "reactor.",
                   "io.micrometer.",
                   "jakarta.",

@@ -5,8 +5,8 @@ import io.quorate.core.tx.TxId;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.SagaResults;
+import io.quorate.spring.internal.LogSources;
 import io.quorate.spring.internal.OpenInView;
-import io.quorate.spring.internal.SpringTransactions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -15,20 +15,22 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.function.SingletonSupplier;
 
 /** The parts of {@link Sagas} that production and tests share. */
 abstract class DelegatingSagas implements Sagas {
 
   private final Supplier<List<SagaDefinition<?>>> definitions;
+  final LogSources sources;
   private final @Nullable CoordinatorLifecycle lifecycle;
 
   DelegatingSagas(
-      ObjectProvider<SagaDefinition<?>> definitions, @Nullable CoordinatorLifecycle lifecycle) {
+      ObjectProvider<SagaDefinition<?>> definitions,
+      LogSources sources,
+      @Nullable CoordinatorLifecycle lifecycle) {
     this.definitions = SingletonSupplier.of(() -> definitions.stream().toList());
     this.lifecycle = lifecycle;
+    this.sources = sources;
   }
 
   @Override
@@ -57,10 +59,10 @@ abstract class DelegatingSagas implements Sagas {
 
   /** Checks that the caller can wait for a saga without blocking it. */
   void prepareToWait(String id) {
-    if (SpringTransactions.isOpen()) {
+    if (sources.isInTransaction()) {
       throw new IllegalStateException(
           ("saga %s: run within a transaction (expected: start, which joins the transaction, or run"
-                  + " after the commit); the saga could not see the transaction's changes, would"
+                  + " outside it); the saga could not see the transaction's changes, would"
                   + " wait for its locks, and would not be rolled back with it")
               .formatted(id));
     }
@@ -70,16 +72,6 @@ abstract class DelegatingSagas implements Sagas {
               .formatted(id));
     }
     OpenInView.releaseConnection();
-  }
-
-  static void afterCommit(Runnable task) {
-    TransactionSynchronizationManager.registerSynchronization(
-        new TransactionSynchronization() {
-          @Override
-          public void afterCommit() {
-            task.run();
-          }
-        });
   }
 
   static <T> T await(CompletableFuture<T> result) {

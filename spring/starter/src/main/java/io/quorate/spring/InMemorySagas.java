@@ -11,7 +11,6 @@ import io.quorate.saga.SagaResults;
 import io.quorate.saga.Step;
 import io.quorate.saga.TestSagas;
 import io.quorate.spring.internal.LogSources;
-import io.quorate.spring.internal.SpringTransactions;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +31,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class InMemorySagas extends DelegatingSagas {
   private final Supplier<TestSagas> sagas;
-  private final LogSources sources;
+
   private final List<SagaTester.Start> starts = new CopyOnWriteArrayList<>();
 
   InMemorySagas(
@@ -40,9 +39,8 @@ final class InMemorySagas extends DelegatingSagas {
       ObjectProvider<SagaDefinition<?>> definitions,
       LogSources sources,
       @Nullable CoordinatorLifecycle lifecycle) {
-    super(definitions, lifecycle);
+    super(definitions, sources, lifecycle);
     this.sagas = sagas;
-    this.sources = sources;
   }
 
   @Override
@@ -88,7 +86,7 @@ final class InMemorySagas extends DelegatingSagas {
    * Checks that the caller's transaction could write to the log, and returns its changes so far.
    */
   private List<UncommittedChange> join(String id) {
-    if (!SpringTransactions.isOpen()) {
+    if (!sources.isInTransaction()) {
       return List.of();
     }
     if (!sources.isEmpty()) {
@@ -98,8 +96,7 @@ final class InMemorySagas extends DelegatingSagas {
       throw new LogUnavailableException("saga " + id + ": the transaction is read-only");
     }
     List<UncommittedChange> changes = new ArrayList<>();
-    for (TransactionSynchronization each :
-        TransactionSynchronizationManager.getSynchronizations()) {
+    for (TransactionSynchronization each : sources.callbacks()) {
       if (each instanceof Joined joined && !joined.isRolledBack) {
         changes.add(joined.change);
       }
@@ -107,9 +104,9 @@ final class InMemorySagas extends DelegatingSagas {
     return changes;
   }
 
-  private static void whenCommitted(UncommittedChange change, Runnable onRollback) {
-    if (SpringTransactions.isOpen()) {
-      TransactionSynchronizationManager.registerSynchronization(new Joined(change, onRollback));
+  private void whenCommitted(UncommittedChange change, Runnable onRollback) {
+    if (sources.isInTransaction()) {
+      sources.register(new Joined(change, onRollback));
     } else {
       apply(change);
     }

@@ -11,18 +11,18 @@ import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.SagaResults;
 import io.quorate.saga.Step;
 import io.quorate.spring.internal.LogSources;
-import io.quorate.spring.internal.SpringTransactions;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.transaction.support.TransactionSynchronization;
 
 /** {@link Sagas} on a log in the application's database. */
 final class TransactionalSagas extends DelegatingSagas {
   private final Supplier<SagaCoordinator> coordinator;
-  private final LogSources sources;
+
   private final TxObservations observations;
 
   TransactionalSagas(
@@ -31,9 +31,9 @@ final class TransactionalSagas extends DelegatingSagas {
       LogSources sources,
       CoordinatorLifecycle lifecycle,
       TxObservations observations) {
-    super(definitions, lifecycle);
+    super(definitions, sources, lifecycle);
     this.coordinator = coordinator;
-    this.sources = sources;
+
     this.observations = observations;
   }
 
@@ -47,7 +47,7 @@ final class TransactionalSagas extends DelegatingSagas {
     TxId tx = new TxId(id);
     CallScope.Scope observed = observations.starting(saga.id(), tx);
     try (observed) {
-      if (SpringTransactions.isOpen()) {
+      if (sources.isInTransaction()) {
         join(id, connection -> coordinator().startWithin(saga, tx, input, connection));
       } else {
         coordinator().start(saga, tx, input);
@@ -71,7 +71,7 @@ final class TransactionalSagas extends DelegatingSagas {
 
   @Override
   public <R> void signal(String id, Step<?, R> step, @Nullable R value) {
-    if (SpringTransactions.isOpen()) {
+    if (sources.isInTransaction()) {
       join(id, connection -> coordinator().signalWithin(new TxId(id), step, value, connection));
     } else {
       coordinator().signal(new TxId(id), step, value);
@@ -86,7 +86,13 @@ final class TransactionalSagas extends DelegatingSagas {
           ? new IllegalStateException(failed.getMessage(), foreign)
           : failed;
     }
-    afterCommit(coordinator()::nudge);
+    sources.register(
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            coordinator().nudge();
+          }
+        });
   }
 
   private static LogUnavailableException notStarted(String id, LogFullException full) {

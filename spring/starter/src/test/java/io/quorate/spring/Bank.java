@@ -9,17 +9,21 @@ import jakarta.validation.Valid;
 import jakarta.validation.constraints.Positive;
 import java.time.OffsetDateTime;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.webmvc.error.ErrorController;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -35,6 +39,7 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.validation.annotation.Validated;
 import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
@@ -57,6 +62,7 @@ import org.springframework.web.server.ResponseStatusException;
   Bank.Envelope.class
 })
 class Bank {
+  static final String CIRCULAR = "spring.main.allow-circular-references=true";
   static final String TABLE = "create table charge (id text)";
 
   /** The fault is what goes wrong after the row has been written. */
@@ -72,6 +78,12 @@ class Bank {
 
     public int getCheck() {
       return secret.length();
+    }
+  }
+
+  static class Stamp {
+    public String getNonce() {
+      return UUID.randomUUID().toString();
     }
   }
 
@@ -95,7 +107,7 @@ class Bank {
     Receipt write(Charge charge) throws NoFunds {
       sql.sql("insert into charge values (?)").param(charge.id()).update();
       switch (charge.fault()) {
-        case "crash", "swallowed" -> throw new IllegalStateException(charge.fault());
+        case "crash", "swallowed", "retried" -> throw new IllegalStateException(charge.fault());
         case "domain" -> throw new NoFunds();
         case "annotated" -> throw new Frozen();
         case "status" -> throw new ResponseStatusException(HttpStatus.CONFLICT, "closed");
@@ -120,6 +132,9 @@ class Bank {
     private final Ledger ledger;
     private final JdbcClient sql;
 
+    @Autowired
+    void circular(Charges self) {}
+
     Charges(Ledger ledger, JdbcClient sql) {
       this.ledger = ledger;
       this.sql = sql;
@@ -140,6 +155,12 @@ class Bank {
       ledger.write(charge);
     }
 
+    @PostMapping("/stamps")
+    @Branch(Phase.TRY)
+    Stamp stamp() {
+      return new Stamp();
+    }
+
     @PostMapping("/refunds")
     @Branch(Phase.CANCEL)
     void refund(@Valid @RequestBody Charge charge) {
@@ -152,7 +173,7 @@ class Bank {
   static class Counter {
     private final Ledger ledger;
 
-    Counter(Ledger ledger) {
+    Counter(@Lazy Ledger ledger) {
       this.ledger = ledger;
     }
 
@@ -187,6 +208,11 @@ class Bank {
     @PostMapping({"/token", "/echo"})
     String echo(@RequestHeader(name = TxHeaders.ID, defaultValue = "none") String id) {
       return id;
+    }
+
+    @PostMapping("/status/{code}")
+    ResponseEntity<String> status(@PathVariable int code) {
+      return ResponseEntity.status(code).body("plain");
     }
 
     @PostMapping("/exists")
@@ -247,9 +273,18 @@ class Bank {
   static Advisor swallowing() {
     MethodInterceptor advice =
         call -> {
+          if (call.getArguments().length > 0
+              && call.getArguments()[0] instanceof Charge charge
+              && charge.fault().equals("stranger")) {
+            throw new UnsupportedOperationException("401");
+          }
           try {
-            return call.proceed();
+            return ((ProxyMethodInvocation) call).invocableClone().proceed();
           } catch (IllegalStateException failed) {
+            if ("retried".equals(failed.getMessage())) {
+              call.getArguments()[0] = new Charge("again", 1, "");
+              return ((ProxyMethodInvocation) call).invocableClone().proceed();
+            }
             if (!"swallowed".equals(failed.getMessage())) {
               throw failed;
             }

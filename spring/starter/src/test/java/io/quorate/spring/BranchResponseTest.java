@@ -27,7 +27,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 @Timeout(300)
 class BranchResponseTest {
   private final Applications applications = new Applications();
-  private final ConfigurableApplicationContext context = applications.serve(Bank.class);
+  private final ConfigurableApplicationContext context =
+      applications.serve(Bank.class, Bank.CIRCULAR);
   private final JdbcClient sql = context.getBean(JdbcClient.class);
   private String id = "";
 
@@ -82,6 +83,8 @@ class BranchResponseTest {
   @CsvSource({
     "/charges,1,crash,500",
     "/charges,1,swallowed,500",
+    "/charges,1,retried,500",
+    "/charges,-1,stranger,500",
     "/charges,1,401,401",
     "/charges,1,403,403",
     "/charges,1,429,429",
@@ -170,5 +173,12 @@ class BranchResponseTest {
 
     assertThat(response.statusCode()).isEqualTo(200);
     assertThat(response.body()).contains(body);
+  }
+
+  @Test
+  void a_computed_property_does_not_fail_a_duplicate() {
+    attempt("/stamps", "1", "");
+
+    assertThat(attempt("/stamps", "1", "").statusCode()).isEqualTo(200);
   }
 }

@@ -2,13 +2,16 @@ package io.quorate.spring;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import feign.Capability;
 import feign.Feign;
 import feign.Headers;
 import feign.RequestLine;
+import io.quorate.core.internal.tx.VerdictException;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Verdict;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import io.quorate.saga.StepContext;
@@ -23,6 +26,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -33,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.restclient.RestTemplateBuilder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -99,6 +104,9 @@ class ClientMatrixTest {
               .interceptors(List.of())
               .readTimeout(Duration.ofMinutes(5))
               .build();
+      template.setInterceptors(List.of());
+      assertThat(template.getRequestFactory())
+          .isInstanceOf(ClientHttpRequestFactoryBuilder.detect().build().getClass());
       var reactive = context.getBean(WebClient.Builder.class).build();
       clients.put(
           ClientKind.REST_CLIENT,
@@ -169,6 +177,7 @@ class ClientMatrixTest {
   private final ConfigurableApplicationContext context =
       applications.serve(
           Shop.class,
+          Bank.CIRCULAR,
           "quorate.saga-namespace=shop",
           "quorate.sagas.order.steps.charge.attempts=2",
           "quorate.sagas.order.steps.charge.timeout=5m");
@@ -246,7 +255,29 @@ class ClientMatrixTest {
     asStep(
         () -> {
           assertThat(shop.post(client, "/echo", "1")).isEqualTo(id);
+          assertThat(shop.post(client, "/echo", "1")).as("a retry").isEqualTo(id);
           assertThat(shop.post(client, "/echo", "2")).isEqualTo("none");
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REST_TEMPLATE", "WEB_CLIENT", "FEIGN"})
+  void a_plain_409_can_be_caught_and_is_no_refusal_after_another_change(ClientKind client) {
+    Shop shop = context.getBean(Shop.class);
+    Supplier<Throwable> conflict =
+        () -> catchThrowable(() -> shop.post(client, "/status/409", "{}"));
+
+    asStep(
+        () -> {
+          Throwable thrown = conflict.get();
+          assertThat(thrown.getClass().getSimpleName()).isEqualTo("Conflict");
+          assertThat(VerdictException.toVerdict(thrown)).isEqualTo(new Verdict.No("plain"));
+        });
+    asStep(
+        () -> {
+          shop.post(client, "/echo", "{}");
+          assertThat(VerdictException.toVerdict(conflict.get()))
+              .isInstanceOf(Verdict.Unknown.class);
         });
   }
 

@@ -71,7 +71,7 @@ class H2ModesTest {
             .isInstanceOf(Verdict.Ok.class);
       }
       assertThat(BarrierGc.of(barrier).collect(source, Duration.ofDays(1), 10)).isOne();
-      if (Set.of("STRICT", "Derby", "MSSQLServer", "Oracle").contains(mode)) {
+      if (mode.equals("Oracle")) {
         assertThatThrownBy(() -> JdbcTransactionLog.createTables(source, "tx_"))
             .hasMessageContaining("H2 in the mode " + mode);
         return;

@@ -275,4 +275,20 @@ class JoiningTest {
 
     assertDone();
   }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_start_follows_the_logs_transaction_around_one_on_another_database(Callback phase) {
+    var elsewhere =
+        new TransactionTemplate(context.getBean("elsewhere", PlatformTransactionManager.class));
+
+    transaction(Propagation.REQUIRED)
+        .executeWithoutResult(
+            outer -> {
+              elsewhere.executeWithoutResult(inner -> register(phase, () -> start("small")));
+              outer.setRollbackOnly();
+            });
+
+    assertThat(sagas.outcome(id)).isEmpty();
+  }
 }

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.function.SingletonSupplier;
 
 /** The application's data sources that concern the transaction log, looked up on first use. */
@@ -52,5 +54,24 @@ public final class LogSources {
   /** Returns whether there is no data source, as in a test slice. */
   public boolean isEmpty() {
     return joinable.get().isEmpty();
+  }
+
+  /** Returns whether a start or a signal has to {@link #join} a transaction. */
+  public boolean isInTransaction() {
+    return SpringTransactions.callbacks(joinable.get()).isPresent() || SpringTransactions.isOpen();
+  }
+
+  /** Adds a callback to the joined transaction. */
+  public void register(TransactionSynchronization callback) {
+    SpringTransactions.callbacks(joinable.get())
+        .ifPresentOrElse(
+            all -> all.add(callback),
+            () -> TransactionSynchronizationManager.registerSynchronization(callback));
+  }
+
+  /** Returns the callbacks of the joined transaction. */
+  public List<TransactionSynchronization> callbacks() {
+    return SpringTransactions.callbacks(joinable.get())
+        .orElseGet(TransactionSynchronizationManager::getSynchronizations);
   }
 }

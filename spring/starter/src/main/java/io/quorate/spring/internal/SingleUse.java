@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Rejects a second change that one step makes at the same participant. Both would have the same
@@ -16,10 +17,16 @@ public final class SingleUse {
   private record Use(String operation, Object arguments) {}
 
   private final Map<String, Use> uses = new ConcurrentHashMap<>();
+  private final AtomicBoolean hasChanged = new AtomicBoolean();
 
   /** Returns whether an HTTP method can change something. */
   public static boolean isChange(String httpMethod) {
     return !SAFE.contains(httpMethod);
+  }
+
+  /** Notes a request, with or without a key, and returns whether an earlier one was a change. */
+  public boolean followsChange(String httpMethod) {
+    return isChange(httpMethod) ? hasChanged.getAndSet(true) : hasChanged.get();
   }
 
   /** Returns the changes of one attempt. */

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -46,16 +47,29 @@ public final class SpringTransactions implements BeanPostProcessor, PriorityOrde
 
   /** Learns of the end of one transaction before any of the application's callbacks. */
   private static final class Progress implements TransactionSynchronization, PriorityOrdered {
+    final List<TransactionSynchronization> followers = new ArrayList<>();
     boolean hasEnded;
+
+    @Override
+    public void savepoint(Object savepoint) {
+      followers.forEach(each -> each.savepoint(savepoint));
+    }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+      followers.forEach(each -> each.savepointRollback(savepoint));
+    }
 
     @Override
     public void afterCommit() {
       hasEnded = true;
+      followers.forEach(TransactionSynchronization::afterCommit);
     }
 
     @Override
     public void afterCompletion(int status) {
       hasEnded = true;
+      followers.forEach(each -> each.afterCompletion(status));
     }
 
     @Override
@@ -122,6 +136,20 @@ public final class SpringTransactions implements BeanPostProcessor, PriorityOrde
         purpose
             + ": the current transaction does not cover the primary DataSource, or the one chosen"
             + " instead (expected: one of its JdbcTransactionManager or JpaTransactionManager)");
+  }
+
+  /**
+   * Returns the modifiable callbacks of an open transaction on one of the data sources. It may
+   * enclose a transaction on another database, to which Spring's own callbacks would belong.
+   */
+  static Optional<List<TransactionSynchronization>> callbacks(List<DataSource> candidates) {
+    return candidates.stream()
+        .map(TransactionSynchronizationManager::getResource)
+        .filter(ConnectionHolder.class::isInstance)
+        .map(OWNERS.get()::get)
+        .filter(owner -> owner != null && !owner.hasEnded)
+        .findFirst()
+        .map(owner -> owner.followers);
   }
 
   private static @Nullable Progress innermost() {

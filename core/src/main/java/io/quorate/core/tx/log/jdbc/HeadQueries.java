@@ -44,13 +44,13 @@ final class HeadQueries {
     head = heads + "tx = ?";
     // held is 0 where a time counts, so one predicate covers both; a shard has one reader of what
     // is due, the holder of its epoch, so nothing is locked or skipped here.
-    due = heads + "status = 0 and due <= ? and held < ? order by due, tx limit ?";
+    due = heads + "status = 0 and due <= ? and held < ? order by due, tx fetch first ? rows only";
     // Locked: of two that purge at once, the later one must not delete what has been forgotten by
     // the other and begun again under the same id.
     ended =
         "select tx from "
             + names.head()
-            + " where shard = ? and status = 2 and changed < ? order by changed limit ? for update";
+            + " where shard = ? and status = 2 and changed < ? order by changed fetch first ? rows only for update";
     lastSequences =
         "select (select seq from "
             + names.head()
@@ -165,7 +165,7 @@ final class HeadQueries {
             + names.head()
             + " where shard = ? and tx > ? and status in ("
             + codes
-            + ") order by tx limit ?";
+            + ") order by tx fetch first ? rows only";
     try (PreparedStatement select = connection.prepareStatement(sql)) {
       select.setString(1, shard);
       select.setString(2, after == null ? "" : after.value());

@@ -2,7 +2,6 @@ package io.quorate.core.tx.log.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 
 /**
  * The databases a {@link JdbcTransactionLog} runs on.
@@ -59,17 +58,10 @@ public enum JdbcDialect {
     };
   }
 
-  /** The other modes lack {@code LIMIT}, or store an empty string as null. */
   private static JdbcDialect requireSupportedMode(Connection h2) throws SQLException {
-    List<String> supported =
-        List.of("REGULAR", "LEGACY", "DB2", "HSQLDB", "MariaDB", "MySQL", "PostgreSQL");
-    String sql =
-        "select SETTING_VALUE from INFORMATION_SCHEMA.SETTINGS where SETTING_NAME = 'MODE'";
-    for (String mode : Statements.query(h2, sql, row -> row.getString(1))) {
-      if (!supported.contains(mode)) {
-        throw new IllegalArgumentException(
-            "dataSource: H2 in the mode %s (expected: one of %s)".formatted(mode, supported));
-      }
+    if (Statements.exists(h2, "select 1 where '' is null")) {
+      throw new IllegalArgumentException(
+          "dataSource: H2 in the mode Oracle (expected: a mode that can store an empty string)");
     }
     return H2;
   }

@@ -157,7 +157,7 @@ final class JdbcSearch implements LogSearch {
   @Override
   public Optional<Instant> earliestDue() {
     String sql =
-        "select due from %s where shard = ? and status = 0 and held = 0 and due >= 0 order by due limit 1"
+        "select due from %s where shard = ? and status = 0 and held = 0 and due >= 0 order by due fetch first 1 rows only"
             .formatted(names.head());
     Statements.RowMapper<Instant> due = row -> Columns.instant(row.getBigDecimal(1));
     return run(connection -> Statements.query(connection, sql, due, shard).stream().findFirst());

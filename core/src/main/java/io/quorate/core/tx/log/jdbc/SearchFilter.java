@@ -86,7 +86,7 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
 
   /** H2 reads an index in order only if the constant columns are part of the ordering too. */
   private static String range(String table, String condition, String constants, String id) {
-    return "select tx from %1$s where %2$s and shard = ? and %4$s > ? order by %3$s, %4$s limit ?"
+    return "select tx from %1$s where %2$s and shard = ? and %4$s > ? order by %3$s, %4$s fetch first ? rows only"
         .formatted(table, condition, constants, id);
   }
 

@@ -67,7 +67,7 @@ final class SearchPlan {
       List<Object> parameters = new ArrayList<>();
       parameters.add(block.ids().toArray(String[]::new));
       String sql =
-          "select tx from %s c (tx, n) where true%s order by n limit ?"
+          "select tx from %s c (tx, n) where true%s order by n fetch first ? rows only"
               .formatted(CANDIDATES, probes(block.filter(), parameters));
       parameters.add(limit - found.size());
       found.addAll(
@@ -140,7 +140,7 @@ final class SearchPlan {
       applied = block.filter();
       // The limit keeps the lookup from being repeated for each use of its result.
       source =
-          "(select u.tx, (select started from %s h where shard = ? and h.tx = u.tx) as started from %s u (tx, n) order by started, tx limit %s) c where true"
+          "(select u.tx, (select started from %s h where shard = ? and h.tx = u.tx) as started from %s u (tx, n) order by started, tx fetch first %s rows only) c where true"
               .formatted(names.head(), CANDIDATES, SORTED_MAX);
       order = "started, tx";
       parameters.add(block.ids().toArray(String[]::new));
@@ -159,8 +159,8 @@ final class SearchPlan {
         """
         select tx, started from (
           select tx, started from %s and started < ? and started >= ? and (started <> ? or tx > ?)
-          order by %s limit %s) c
-        where true%s order by started, tx limit ?
+          order by %s fetch first %s rows only) c
+        where true%s order by started, tx fetch first ? rows only
         """
             .formatted(source, order, window, probes(applied, parameters));
     parameters.add(limit);

@@ -33,6 +33,9 @@ final class AdviceOrder {
           "jakarta.validation.ConstraintViolationException",
           "org.springframework.validation.method.MethodValidationException");
 
+  private static final String INSTEAD = ENDING + ".instead";
+  private static final Advisor INNERMOST = forBranches(AdviceOrder::recordEnding);
+
   private AdviceOrder() {}
 
   static int indexOfBarrier(Advised proxy) {
@@ -58,7 +61,16 @@ final class AdviceOrder {
       }
     }
     proxy.addAdvisor(barrier + 1, forBranches(call -> requireReturned(call, methods)));
-    proxy.addAdvisor(forBranches(AdviceOrder::recordEnding));
+    proxy.addAdvisor(INNERMOST);
+  }
+
+  static boolean isArranged(Object bean) {
+    return bean instanceof Advised proxy && proxy.indexOf(INNERMOST) >= 0;
+  }
+
+  /** Has an exception thrown in place of the method, after all aspects have admitted the call. */
+  static void failInstead(MethodInvocation call, Exception failure) {
+    ((ProxyMethodInvocation) call).setUserAttribute(INSTEAD, failure);
   }
 
   private static Advisor narrowed(PointcutAdvisor advisor, MethodMatcher methods) {
@@ -96,14 +108,20 @@ final class AdviceOrder {
   }
 
   private static @Nullable Object recordEnding(MethodInvocation call) throws Throwable {
+    ProxyMethodInvocation invocation = (ProxyMethodInvocation) call;
     Object ending = true;
     try {
+      if (invocation.getUserAttribute(INSTEAD) instanceof Throwable failure) {
+        throw failure;
+      }
       return call.proceed();
     } catch (Throwable thrown) {
       ending = thrown;
+      // An aspect that retries would commit the work of the failed attempt too.
+      invocation.setUserAttribute(INSTEAD, thrown);
       throw thrown;
     } finally {
-      ((ProxyMethodInvocation) call).setUserAttribute(ENDING, ending);
+      invocation.setUserAttribute(ENDING, ending);
     }
   }
 }

@@ -89,7 +89,9 @@ final class BranchExchange {
     return failure == null
         && !isErrorPage
         && (call == null
-            ? handler != null && route() != BranchRoutes.Kind.BRANCH
+            ? handler != null
+                && (rejection == null || rejection.response().status() != 400)
+                && route() != BranchRoutes.Kind.BRANCH
             : call.isCommitted);
   }
 

@@ -15,7 +15,7 @@ import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -25,7 +25,8 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Checks the {@link Branch} methods of all beans at start-up, and prepares their barrier. */
-public final class BranchMethods implements BeanPostProcessor, SmartInitializingSingleton {
+public final class BranchMethods
+    implements SmartInstantiationAwareBeanPostProcessor, SmartInitializingSingleton {
   private final Map<MethodClassKey, BranchMethod> methods = new ConcurrentHashMap<>();
   private final Set<String> participants = ConcurrentHashMap.newKeySet();
   private final Set<Class<?>> inspected = ConcurrentHashMap.newKeySet();
@@ -59,13 +60,21 @@ public final class BranchMethods implements BeanPostProcessor, SmartInitializing
     return participants.contains(beanName);
   }
 
+  /** A bean in a circular reference gets its proxy here instead of after its initialization. */
+  @Override
+  public Object getEarlyBeanReference(Object bean, String name) {
+    return postProcessAfterInitialization(bean, name);
+  }
+
   boolean isEmpty() {
     return methods.isEmpty();
   }
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    if (bean instanceof Advised proxy && AdviceOrder.indexOfBarrier(proxy) >= 0) {
+    if (bean instanceof Advised proxy
+        && AdviceOrder.indexOfBarrier(proxy) >= 0
+        && !AdviceOrder.isArranged(proxy)) {
       participants.add(name);
       AdviceOrder.arrange(proxy, this);
     }

@@ -13,8 +13,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.ResolvableType;
 import org.springframework.http.server.RequestPath;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerExecutionChain;
 import org.springframework.web.servlet.HandlerMapping;
@@ -71,7 +74,12 @@ final class BranchRoutes {
 
   /** Classifies a request that a filter or an interceptor has kept from its controller. */
   Kind lookUp(HttpServletRequest request) {
-    Object handler = isFromStep(request) ? findHandler(request) : null;
+    Object handler;
+    try {
+      handler = isFromStep(request) ? findHandler(request) : null;
+    } catch (Exception wrongMethodOrType) {
+      return isChangeFromStep(request) ? Kind.INDIRECT : Kind.OTHER;
+    }
     return of(
         request,
         handler == null
@@ -79,7 +87,7 @@ final class BranchRoutes {
             : handler);
   }
 
-  private @Nullable Object findHandler(HttpServletRequest request) {
+  private @Nullable Object findHandler(HttpServletRequest request) throws Exception {
     var previous = (RequestPath) request.getAttribute(ServletRequestPathUtils.PATH_ATTRIBUTE);
     try {
       ServletRequestPathUtils.parseAndCache(request);
@@ -89,8 +97,6 @@ final class BranchRoutes {
           return chain.getHandler();
         }
       }
-      return null;
-    } catch (Exception noMatch) {
       return null;
     } finally {
       ServletRequestPathUtils.setParsedRequestPath(previous, request);
@@ -103,6 +109,18 @@ final class BranchRoutes {
     while (!open.isEmpty()) {
       Stream.of(beans.getDependenciesForBean(open.pop())).filter(seen::add).forEach(open::push);
     }
+    // Spring records no dependency for what is injected lazily or through a provider.
+    ReflectionUtils.doWithFields(
+        controller,
+        field -> {
+          ResolvableType type = ResolvableType.forField(field, controller);
+          Class<?> injected =
+              (ObjectFactory.class.isAssignableFrom(field.getType()) ? type.getGeneric(0) : type)
+                  .toClass();
+          if (!injected.getName().startsWith("java.")) {
+            seen.addAll(List.of(beans.getBeanNamesForType(injected)));
+          }
+        });
     return seen.stream().anyMatch(methods::isParticipant);
   }
 }

@@ -89,7 +89,7 @@ record BranchRunner(
   private static Optional<Object> proceed(
       BranchCall call, MethodInvocation invocation, TransactionStatus status) {
     if (call.invalid != null) {
-      throw new Rollback(call.invalid);
+      AdviceOrder.failInstead(invocation, call.invalid);
     }
     Object value;
     try {

@@ -1,6 +1,7 @@
 package io.quorate.spring.internal.branch;
 
 import java.io.IOException;
+import java.time.DateTimeException;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.springframework.http.converter.HttpMessageNotReadableException;
 import org.springframework.validation.BindException;
 import org.springframework.validation.FieldError;
 import org.springframework.web.bind.MissingServletRequestParameterException;
+import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.support.WebDataBinderFactory;
 import org.springframework.web.context.request.NativeWebRequest;
 import org.springframework.web.context.request.ServletWebRequest;
@@ -40,7 +42,9 @@ final class InvalidArguments {
       case BindException invalid -> describe(invalid.getAllErrors());
       case HandlerMethodValidationException invalid -> describe(invalid.getAllErrors());
       case MethodArgumentTypeMismatchException mismatch ->
-          mismatch.getName() + " has the wrong type";
+          isMalformed(mismatch.getMostSpecificCause())
+              ? mismatch.getName() + " has the wrong type"
+              : null;
       case MissingServletRequestParameterException missing ->
           missing.getParameterName() + " is missing";
       case HttpMessageNotReadableException unreadable ->
@@ -57,6 +61,11 @@ final class InvalidArguments {
                     + error.getDefaultMessage())
         .sorted()
         .collect(Collectors.joining(", "));
+  }
+
+  /** A converter can also fail for a passing reason, such as a timeout when it loads an entity. */
+  private static boolean isMalformed(Throwable cause) {
+    return cause instanceof IllegalArgumentException || cause instanceof DateTimeException;
   }
 
   private static boolean isTransportFailure(Throwable cause) {
@@ -77,10 +86,15 @@ final class InvalidArguments {
               MethodParameter parameter,
               @Nullable ModelAndViewContainer model,
               NativeWebRequest from,
-              @Nullable WebDataBinderFactory binders) {
+              @Nullable WebDataBinderFactory binders)
+              throws Exception {
             try {
               return super.resolveArgument(parameter, model, from, binders);
             } catch (Exception unbound) {
+              if (describe(unbound) == null
+                  && !parameter.hasParameterAnnotation(RequestBody.class)) {
+                throw unbound; // The resolver may be the one that authenticates.
+              }
               return substitute(parameter.getParameterType(), thrown);
             }
           }

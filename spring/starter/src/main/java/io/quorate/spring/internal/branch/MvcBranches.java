@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.Advised;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
@@ -192,9 +191,7 @@ public final class MvcBranches
       @Nullable Object handler,
       Exception thrown) {
     BranchExchange exchange = BranchExchange.of(request, routes);
-    if (!(handler instanceof HandlerMethod)
-        && thrown instanceof ErrorResponse
-        && BranchRoutes.isChangeFromStep(request)) {
+    if (!(handler instanceof HandlerMethod) && BranchRoutes.isChangeFromStep(request)) {
       exchange.setRoute(BranchRoutes.Kind.INDIRECT);
     }
     Exception failure =
@@ -227,8 +224,7 @@ public final class MvcBranches
         || exchange.call != null
         || exchange.isErrorPage
         || exchange.route() != BranchRoutes.Kind.BRANCH
-        || !(handler.getBean() instanceof Advised proxy
-            && AdviceOrder.indexOfBarrier(proxy) >= 0)) {
+        || !AdviceOrder.isArranged(handler.getBean())) {
       return thrown;
     }
     String problem = InvalidArguments.describe(thrown);

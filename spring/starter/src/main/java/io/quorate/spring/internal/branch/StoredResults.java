@@ -4,10 +4,8 @@ import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.codec.Codec;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
-import java.math.BigDecimal;
-import java.time.DateTimeException;
-import java.time.ZonedDateTime;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.ResolvableType;
@@ -35,7 +32,7 @@ final class StoredResults {
   /**
    * A stored result that comes out differently when it is decoded and encoded again.
    *
-   * @param isLossy whether more differs than order, time zones and the notation of numbers
+   * @param isLossy whether values are missing, and not only reordered, reformatted or computed anew
    */
   record Drift(byte[] stored, byte[] reencoded, boolean isLossy) {}
 
@@ -76,28 +73,15 @@ final class StoredResults {
     return HAS_WEB && result instanceof ProblemDetail problem ? problem.getStatus() : 200;
   }
 
-  /** Returns a JSON tree in a form that is equal for equivalent trees. */
-  private static Object normalize(@Nullable Object node) {
+  /** Counts the values in a JSON tree, except those that a property has if it was never set. */
+  private static long countValues(@Nullable Object node) {
     return switch (node) {
-      case null -> Optional.empty();
-      case Map<?, ?> object ->
-          object.entrySet().stream()
-              .collect(Collectors.toMap(Map.Entry::getKey, member -> normalize(member.getValue())));
-      case List<?> array ->
-          array.stream()
-              .collect(Collectors.groupingBy(StoredResults::normalize, Collectors.counting()));
-      case Number number -> new BigDecimal(number.toString()).stripTrailingZeros();
-      case String text -> instantOrText(text);
-      default -> node;
+      case null -> 0;
+      case Map<?, ?> object -> countValues(object.values());
+      case Collection<?> array -> array.stream().mapToLong(StoredResults::countValues).sum();
+      case Number number -> number.doubleValue() == 0 ? 0 : 1;
+      default -> node.equals(false) || node.equals("") ? 0 : 1;
     };
-  }
-
-  private static Object instantOrText(String text) {
-    try {
-      return ZonedDateTime.parse(text).toInstant();
-    } catch (DateTimeException noTime) {
-      return text;
-    }
   }
 
   /** The stored form of one return type. No bytes stand for {@code null}. */
@@ -129,7 +113,11 @@ final class StoredResults {
         return encode(Optional.ofNullable(undeclared.getBody()), true);
       }
       // Like Spring MVC, include the properties of a subclass.
-      boolean usesOwnClass = isResponse && json != null && type.getTypeParameters().length == 0;
+      boolean usesOwnClass =
+          isResponse
+              && json != null
+              && value.getClass() != type
+              && !(value instanceof Collection<?> || value instanceof Map<?, ?>);
       byte[] bytes =
           (usesOwnClass ? of(ResolvableType.forClass(value.getClass())) : this)
               .codec
@@ -159,7 +147,7 @@ final class StoredResults {
       }
       Codec<Object> trees = of(ResolvableType.forClass(Object.class)).codec.get();
       return new Drift(
-          stored, again, !normalize(trees.decode(stored)).equals(normalize(trees.decode(again))));
+          stored, again, countValues(trees.decode(again)) < countValues(trees.decode(stored)));
     }
 
     @Nullable Object empty() {

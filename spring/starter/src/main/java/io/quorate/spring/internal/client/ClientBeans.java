@@ -33,19 +33,21 @@ public final class ClientBeans implements BeanPostProcessor {
       "org.springframework.boot.http.client.reactive.ClientHttpConnectorBuilder";
 
   private static final ClassLoader LOADER = ClientBeans.class.getClassLoader();
-  private static final ClientHttpRequestInterceptor STEPS_ONLY = ServiceInterceptor::interceptSteps;
 
   private final Map<Class<?>, UnaryOperator<Object>> adapters = new LinkedHashMap<>();
 
   public ClientBeans(BeanFactory beans, Environment environment) {
-    register(
-        FACTORY_BUILDER,
-        bean -> Redirects.wrap(load(FACTORY_BUILDER), bean, Redirects::combineFactories));
+    if (ClientKind.REST_CLIENT.isEnabled(environment)
+        || ClientKind.REST_TEMPLATE.isEnabled(environment)) {
+      register(
+          FACTORY_BUILDER,
+          bean -> Redirects.wrap(load(FACTORY_BUILDER), bean, Redirects::combineFactories));
+    }
     if (ClientKind.REST_CLIENT.isEnabled(environment)) {
       adapters.put(RestClient.Builder.class, bean -> addLast((RestClient.Builder) bean, beans));
     }
     if (ClientKind.REST_TEMPLATE.isEnabled(environment)) {
-      register("org.springframework.web.client.RestTemplate", ClientBeans::adaptTemplate);
+      register("org.springframework.web.client.RestTemplate", RestTemplateSteps::adapt);
       for (String name : List.of(TEMPLATES_OF_BOOT_3, TEMPLATES_OF_BOOT_4)) {
         register(
             name + ".RestTemplateBuilder",
@@ -92,18 +94,6 @@ public final class ClientBeans implements BeanPostProcessor {
     return builder;
   }
 
-  @SuppressWarnings({"deprecation", "removal"}) // Applications still use it.
-  private static Object adaptTemplate(Object template) {
-    var interceptors = ((org.springframework.web.client.RestTemplate) template).getInterceptors();
-    if (!interceptors.contains(STEPS_ONLY)) {
-      interceptors.add(STEPS_ONLY);
-    }
-    return template;
-  }
-
-  /**
-   * A customizer, unlike an interceptor, survives when the application sets its own interceptors.
-   */
   private static Object adaptTemplateBuilder(Object builder, Class<?> customizerType) {
     Object identity = new Object();
     Object customizer =
@@ -112,7 +102,7 @@ public final class ClientBeans implements BeanPostProcessor {
             new Class<?>[] {customizerType},
             (proxy, method, arguments) ->
                 method.getName().equals("customize")
-                    ? adaptTemplate(arguments[0])
+                    ? RestTemplateSteps.adapt(arguments[0])
                     : method.invoke(identity, arguments));
     return Redirects.invoke(
         ClassUtils.getMethod(builder.getClass(), "additionalCustomizers", Collection.class),

@@ -2,12 +2,12 @@ package io.quorate.spring.internal.client;
 
 import feign.Capability;
 import feign.Client;
+import feign.FeignException;
 import feign.Request;
 import feign.Response;
 import io.quorate.core.internal.tx.CurrentCall;
 import io.quorate.core.tx.remote.TxHeaders;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.util.Collection;
 import java.util.List;
@@ -58,23 +58,22 @@ public record FeignSteps(boolean isEnabled) implements Capability {
                   options.readTimeoutUnit(),
                   /* followRedirects= */ false));
     } catch (IOException failed) {
-      if (Thread.currentThread().isInterrupted()) {
-        throw failed;
-      }
-      throw contract.unavailable(failed);
+      throw contract.toUsualException(failed);
     }
     if (StepRequest.isForCaller(response.status())) {
       return response;
     }
     try (response) {
-      throw contract.toException(
+      byte[] error =
+          response.body() == null ? new byte[0] : StepRequest.read(response.body()::asInputStream);
+      throw contract.toUsualException(
           response.status(),
           name ->
               response.headers().getOrDefault(name, List.of()).stream().findFirst().orElse(null),
+          error,
           () ->
-              response.body() == null
-                  ? InputStream.nullInputStream()
-                  : response.body().asInputStream());
+              FeignException.errorStatus(
+                  contract.service(), response.toBuilder().body(error).build()));
     }
   }
 }

@@ -4,11 +4,17 @@ import static java.util.Objects.requireNonNull;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.net.URI;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.core.NativeDetector;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -56,10 +62,37 @@ final class Redirects {
   }
 
   static Object combineFactories(Object usual, Supplier<Object> twin) {
-    return (ClientHttpRequestFactory)
-        (url, method) ->
-            ((ClientHttpRequestFactory) (ServiceCall.isSendingForStep() ? twin.get() : usual))
-                .createRequest(url, method);
+    return switching(
+        (ClientHttpRequestFactory) usual,
+        () -> (ClientHttpRequestFactory) (ServiceCall.isSendingForStep() ? twin.get() : usual));
+  }
+
+  /**
+   * Returns a factory that asks {@code choice} for each request. Where possible it has the class of
+   * the usual one, because applications cast it to set timeouts.
+   */
+  static ClientHttpRequestFactory switching(
+      ClientHttpRequestFactory usual, Supplier<ClientHttpRequestFactory> choice) {
+    Class<?> type = ClassUtils.getUserClass(usual);
+    int modifiers =
+        type.getModifiers()
+            | ClassUtils.getMethod(type, "createRequest", URI.class, HttpMethod.class)
+                .getModifiers();
+    if (Modifier.isFinal(modifiers) || NativeDetector.inNativeImage()) {
+      return (url, method) -> choice.get().createRequest(url, method);
+    }
+    ProxyFactory proxy = new ProxyFactory();
+    proxy.setTarget(usual);
+    proxy.setProxyTargetClass(true);
+    proxy.addAdvice(
+        (MethodInterceptor)
+            call ->
+                call.getMethod().getName().equals("createRequest")
+                        && call.getArguments()[0] instanceof URI url
+                        && call.getArguments()[1] instanceof HttpMethod method
+                    ? choice.get().createRequest(url, method)
+                    : call.proceed());
+    return (ClientHttpRequestFactory) proxy.getProxy(type.getClassLoader());
   }
 
   private static Object withoutRedirects(Object settings) {

@@ -84,27 +84,7 @@ public record ServiceInterceptor(Supplier<Locator> locator, Supplier<Guard> guar
     return inStep(contract, request, call, guard.get());
   }
 
-  /**
-   * The interceptor of {@code RestTemplate}. It resolves no names, because Spring Cloud adds its
-   * load balancer later in the chain, and it stands back if the full interceptor has the request.
-   */
-  static ClientHttpResponse interceptSteps(
-      HttpRequest request, byte[] body, ClientHttpRequestExecution execution) throws IOException {
-    CurrentCall step = CurrentCall.get();
-    if (step == null || ServiceCall.isSendingForStep()) {
-      return execution.execute(request, body);
-    }
-    StepRequest contract =
-        StepRequest.claimIfFree(
-            step, request.getMethod().name(), request.getURI(), body, hasOwnKey(request));
-    return inStep(
-        contract,
-        request,
-        new ServiceCall(request, body, execution, Locator.NONE, true),
-        Guard.NONE);
-  }
-
-  private static boolean hasOwnKey(HttpRequest request) {
+  static boolean hasOwnKey(HttpRequest request) {
     return request.getHeaders().getFirst(TxHeaders.IDEMPOTENCY_KEY) != null;
   }
 

@@ -11,6 +11,8 @@ import io.quorate.core.tx.remote.ForeignText;
 import io.quorate.core.tx.remote.RepeatedCalls;
 import io.quorate.core.tx.remote.TxHeaders;
 import io.quorate.spring.internal.SingleUse;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * @param isFirst whether the participant cannot have received this request before
  */
 record StepRequest(String service, Map<String, String> headers, boolean isFirst) {
-  static final int REASON_BYTES_MAX = 2_048;
+  private static final int ERROR_BYTES_MAX = 256 << 10;
   private static final Logger LOG = LoggerFactory.getLogger(StepRequest.class);
   private static final Set<Integer> UNAVAILABLE = Set.of(429, 502, 503, 504);
 
@@ -40,6 +43,7 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
    */
   static StepRequest claim(
       CurrentCall step, String method, URI url, @Nullable Object body, boolean hasOwnKey) {
+    SingleUse.of(step).followsChange(method);
     boolean isNew =
         hasOwnKey
             || !SingleUse.isChange(method)
@@ -56,13 +60,15 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
 
   /**
    * Like {@link #claim}, but sends a second change without the headers. A barrier then rejects it,
-   * while a step that makes several calls to another kind of API keeps working. Its 409 is no
-   * refusal, because the first change may need its compensation.
+   * while a step that makes several calls to another kind of API keeps working. A plain 409 after
+   * any earlier change is no refusal, because that change may need its compensation.
    */
   static StepRequest claimIfFree(
       CurrentCall step, String method, URI url, @Nullable Object body, boolean hasOwnKey) {
+    boolean followsChange = SingleUse.of(step).followsChange(method);
     try {
-      return claim(step, method, url, body, hasOwnKey);
+      StepRequest request = claim(step, method, url, body, hasOwnKey);
+      return followsChange ? request.repeated() : request;
     } catch (IllegalStateException second) {
       LOG.warn(
           "request sent without the step's key key={} cause={}",
@@ -111,9 +117,38 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
     };
   }
 
-  private static byte[] read(Callable<InputStream> body) {
+  /**
+   * Like {@link #toException}, but returns the client's usual exception for an error that is not a
+   * barrier's refusal. The step can catch it as ever; if it does not, the cause has the verdict.
+   */
+  RuntimeException toUsualException(
+      int status,
+      Function<String, @Nullable String> responseHeaders,
+      byte[] body,
+      Supplier<RuntimeException> usual) {
+    RuntimeException verdict =
+        toException(status, responseHeaders, () -> new ByteArrayInputStream(body));
+    if (status < 400 || responseHeaders.apply(TxHeaders.REFUSED) != null) {
+      return verdict;
+    }
+    RuntimeException thrown = usual.get();
+    thrown.initCause(
+        verdict instanceof Refusal refusal
+            ? new VerdictException(new Verdict.No(refusal.reason()), null)
+            : verdict);
+    return thrown;
+  }
+
+  /** Like {@link #unavailable}, for a client that wraps I/O failures in its own exception. */
+  IOException toUsualException(IOException failure) {
+    return Thread.currentThread().isInterrupted()
+        ? failure
+        : new IOException(failure.getMessage(), unavailable(failure));
+  }
+
+  static byte[] read(Callable<InputStream> body) {
     try {
-      return body.call().readNBytes(REASON_BYTES_MAX);
+      return body.call().readNBytes(ERROR_BYTES_MAX);
     } catch (Exception noBody) {
       return new byte[0];
     }

@@ -1,17 +1,27 @@
 package io.quorate.spring.internal.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.core.internal.tx.CurrentCall;
 import io.quorate.core.tx.remote.TxHeaders;
-import java.io.ByteArrayInputStream;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.reactivestreams.Publisher;
+import org.springframework.core.io.buffer.DataBuffer;
+import org.springframework.core.io.buffer.DataBufferUtils;
 import org.springframework.http.client.reactive.ClientHttpConnector;
+import org.springframework.http.client.reactive.ClientHttpRequest;
+import org.springframework.http.client.reactive.ClientHttpRequestDecorator;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
 import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.reactive.function.client.WebClientRequestException;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -54,21 +64,81 @@ public final class WebClientSteps implements ExchangeFilterFunction {
     if (!(request.attribute(STEP).orElseGet(CurrentCall::get) instanceof CurrentCall step)) {
       return next.exchange(request);
     }
-    // The body is not encoded yet, so only the same inserter counts as a retry.
-    StepRequest contract =
-        StepRequest.claimIfFree(
-            step,
-            request.method().name(),
-            request.url(),
-            request.body(),
-            request.headers().getFirst(TxHeaders.IDEMPOTENCY_KEY) != null);
-    return next.exchange(
-            ClientRequest.from(request)
-                .headers(headers -> contract.headers().forEach(headers::set))
-                .build())
+    var contract =
+        new AtomicReference<>(
+            new StepRequest(ServiceInterceptor.host(request.url()), Map.of(), false));
+    ClientRequest keyed =
+        ClientRequest.from(request)
+            .body(
+                (out, codecs) ->
+                    request
+                        .body()
+                        .insert(
+                            new Buffered(
+                                out,
+                                body -> {
+                                  StepRequest claimed =
+                                      StepRequest.claimIfFree(
+                                          step,
+                                          request.method().name(),
+                                          request.url(),
+                                          body,
+                                          out.getHeaders().getFirst(TxHeaders.IDEMPOTENCY_KEY)
+                                              != null);
+                                  claimed.headers().forEach(out.getHeaders()::set);
+                                  contract.set(claimed);
+                                }),
+                            codecs))
+            .build();
+    return next.exchange(keyed)
         .contextWrite(context -> context.put(STEP, step))
-        .onErrorMap(WebClientRequestException.class, contract::unavailable)
-        .flatMap(response -> check(contract, response));
+        .onErrorMap(
+            WebClientRequestException.class,
+            failed ->
+                new WebClientRequestException(
+                    requireNonNull(contract.get()).unavailable(failed),
+                    failed.getMethod(),
+                    failed.getUri(),
+                    failed.getHeaders()))
+        .flatMap(response -> check(requireNonNull(contract.get()), response));
+  }
+
+  /**
+   * Shows the encoded body before the headers are sent, since only that tells a retry from a
+   * change.
+   */
+  private static final class Buffered extends ClientHttpRequestDecorator {
+    private final Consumer<byte[]> beforeSending;
+
+    Buffered(ClientHttpRequest request, Consumer<byte[]> beforeSending) {
+      super(request);
+      this.beforeSending = beforeSending;
+    }
+
+    @Override
+    public Mono<Void> writeWith(Publisher<? extends DataBuffer> body) {
+      return DataBufferUtils.join(body)
+          .map(
+              buffer -> {
+                byte[] bytes = new byte[buffer.readableByteCount()];
+                DataBufferUtils.release(buffer.read(bytes));
+                return bytes;
+              })
+          .defaultIfEmpty(new byte[0])
+          .doOnNext(beforeSending)
+          .flatMap(bytes -> super.writeWith(Mono.just(bufferFactory().wrap(bytes))));
+    }
+
+    @Override
+    public Mono<Void> writeAndFlushWith(Publisher<? extends Publisher<? extends DataBuffer>> body) {
+      return writeWith(Flux.concat(body));
+    }
+
+    @Override
+    public Mono<Void> setComplete() {
+      beforeSending.accept(new byte[0]);
+      return super.setComplete();
+    }
   }
 
   private static Mono<ClientResponse> check(StepRequest contract, ClientResponse response) {
@@ -77,15 +147,14 @@ public final class WebClientSteps implements ExchangeFilterFunction {
       return Mono.just(response);
     }
     return response
-        .bodyToMono(byte[].class)
-        .onErrorComplete()
-        .defaultIfEmpty(new byte[0])
+        .createException()
         .flatMap(
-            body ->
+            usual ->
                 Mono.error(
-                    contract.toException(
+                    contract.toUsualException(
                         status,
-                        response.headers().asHttpHeaders()::getFirst,
-                        () -> new ByteArrayInputStream(body))));
+                        usual.getHeaders()::getFirst,
+                        usual.getResponseBodyAsByteArray(),
+                        () -> usual)));
   }
 }

@@ -1,0 +1,91 @@
+package io.quorate.spring.internal.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.core.internal.tx.CurrentCall;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
+import java.util.ArrayList;
+import java.util.List;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpRequest;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.http.client.ClientHttpRequestExecution;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.http.client.InterceptingClientHttpRequestFactory;
+import org.springframework.web.client.HttpClientErrorException;
+import org.springframework.web.client.HttpServerErrorException;
+
+/**
+ * Applies {@link StepRequest} to the requests that a step sends with {@code RestTemplate}. It wraps
+ * the request factory, because an interceptor would make Spring buffer all bodies outside steps
+ * too.
+ */
+final class RestTemplateSteps {
+  /** The attribute with the URL before a load balancer has replaced the service's name. */
+  private static final String URL = RestTemplateSteps.class.getName();
+
+  private RestTemplateSteps() {}
+
+  @SuppressWarnings({"deprecation", "removal"}) // Applications still use it.
+  static Object adapt(Object bean) {
+    var template = (org.springframework.web.client.RestTemplate) bean;
+    var interceptors = new ArrayList<>(template.getInterceptors());
+    template.getInterceptors().clear(); // Otherwise the factory comes back wrapped in them.
+    ClientHttpRequestFactory usual = template.getRequestFactory();
+    template.getInterceptors().addAll(interceptors);
+    if (usual != null) { // A mock has none.
+      var forSteps =
+          new InterceptingClientHttpRequestFactory(usual, List.of(RestTemplateSteps::send));
+      template.setRequestFactory(
+          Redirects.switching(
+              usual,
+              () ->
+                  CurrentCall.get() == null || ServiceCall.isSendingForStep() ? usual : forSteps));
+      template
+          .getClientHttpRequestInitializers()
+          .add(request -> request.getAttributes().put(URL, request.getURI()));
+    }
+    return bean;
+  }
+
+  private static ClientHttpResponse send(
+      HttpRequest request, byte[] body, ClientHttpRequestExecution execution) throws IOException {
+    URI url = (URI) request.getAttributes().getOrDefault(URL, request.getURI());
+    StepRequest contract =
+        StepRequest.claimIfFree(
+            requireNonNull(CurrentCall.get()),
+            request.getMethod().name(),
+            url,
+            body,
+            ServiceInterceptor.hasOwnKey(request));
+    contract.headers().forEach(request.getHeaders()::set);
+    ClientHttpResponse response;
+    HttpStatusCode status;
+    try {
+      response =
+          new ServiceCall(request, body, execution, ServiceInterceptor.Locator.NONE, true).call();
+      status = response.getStatusCode();
+    } catch (IOException failed) {
+      throw contract.toUsualException(failed);
+    }
+    if (StepRequest.isForCaller(status.value())) {
+      return response;
+    }
+    try (response) {
+      byte[] error = StepRequest.read(response::getBody);
+      HttpHeaders headers = response.getHeaders();
+      throw contract.toUsualException(
+          status.value(),
+          headers::getFirst,
+          error,
+          () ->
+              status.is4xxClientError()
+                  ? HttpClientErrorException.create(status, "", headers, error, UTF_8)
+                  : HttpServerErrorException.create(status, "", headers, error, UTF_8));
+    }
+  }
+}
