@@ -25,7 +25,7 @@ plain='quorate-registry quorate-resilience io.micrometer:micrometer-core:1.15.0'
 everything='quorate-registry quorate-gateway quorate-etcd quorate-saga quorate-tcc quorate-twopc'
 all_features='linkage discovery gateway raft etcd'
 
-starter='quorate-spring-boot-starter com.h2database:h2 org.springframework.cloud:spring-cloud-starter-openfeign '
+starter='quorate-spring-boot-starter quorate-registry com.h2database:h2 org.springframework.cloud:spring-cloud-starter-openfeign '
 starter+=$(echo org.springframework.boot:spring-boot-starter-{web,data-jpa})
 clients=$(echo org.springframework.boot:spring-boot-starter-{restclient,webclient})
 
