@@ -270,6 +270,15 @@ class Bank {
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static Advisor swallowingOutside() {
+    var advisor = (DefaultPointcutAdvisor) swallowing();
+    advisor.setPointcut(new AnnotationMatchingPointcut(Validated.class, Branch.class));
+    advisor.setOrder(1);
+    return advisor;
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
   static Advisor swallowing() {
     MethodInterceptor advice =
         call -> {

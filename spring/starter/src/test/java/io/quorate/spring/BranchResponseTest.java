@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
@@ -180,5 +181,21 @@ class BranchResponseTest {
     attempt("/stamps", "1", "");
 
     assertThat(attempt("/stamps", "1", "").statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void no_aspect_hides_a_failure_from_a_local_step() {
+    Bank.Ledger ledger = context.getBean(Bank.Ledger.class);
+    SagaTester tester = new SagaTester(List::of, Instant.parse("2100-01-01T00:00:00Z"));
+
+    assertThatThrownBy(
+            () ->
+                tester.callAsStep(
+                    id,
+                    "charge",
+                    Phase.TRY,
+                    () -> ledger.book(new Bank.Charge(id, 1, "swallowed"))))
+        .hasMessage("swallowed");
+    assertThat(charges()).isZero();
   }
 }

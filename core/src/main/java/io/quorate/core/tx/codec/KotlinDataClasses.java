@@ -37,6 +37,17 @@ final class KotlinDataClasses {
                 method ->
                     method.getName().matches("copy([$-].*)?")
                         && Arrays.equals(method.getParameterTypes(), types));
-    return isCopied ? fields : List.of();
+    return isCopied && !hasOtherState(type, fields) ? fields : List.of();
+  }
+
+  /** A {@code var} in the body or in a superclass would not be stored. */
+  private static boolean hasOtherState(Class<?> type, List<Field> stored) {
+    return Arrays.stream(type.getDeclaredFields())
+            .anyMatch(
+                field ->
+                    (field.getModifiers() & (Modifier.STATIC | Modifier.FINAL | Modifier.TRANSIENT))
+                            == 0
+                        && !stored.contains(field))
+        || (type.getSuperclass() != null && hasOtherState(type.getSuperclass(), stored));
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.spring.internal.branch;
 
+import io.quorate.core.internal.tx.CurrentCall;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
 import io.quorate.spring.Branch;
@@ -20,6 +21,7 @@ import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.MethodMatchers;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.util.ClassUtils;
 
 /** Arranges a proxy's advice so that the barrier commits exactly when the method has returned. */
 final class AdviceOrder {
@@ -33,6 +35,7 @@ final class AdviceOrder {
           "jakarta.validation.ConstraintViolationException",
           "org.springframework.validation.method.MethodValidationException");
 
+  private static final String DECISION = ENDING + ".decision";
   private static final String INSTEAD = ENDING + ".instead";
   private static final Advisor INNERMOST = forBranches(AdviceOrder::recordEnding);
 
@@ -62,6 +65,20 @@ final class AdviceOrder {
     }
     proxy.addAdvisor(barrier + 1, forBranches(call -> requireReturned(call, methods)));
     proxy.addAdvisor(INNERMOST);
+    proxy.addAdvisor(0, forBranches(AdviceOrder::requireDecided));
+  }
+
+  /** Notes what the barrier has thrown, or that it has not, for {@link #requireDecided}. */
+  static void noteDecision(MethodInvocation call, @Nullable Throwable thrown) {
+    ((ProxyMethodInvocation) call).setUserAttribute(DECISION, thrown == null ? true : thrown);
+  }
+
+  /**
+   * A step's own call has no response to check, so an outer aspect must not hide a failure from it.
+   */
+  private static @Nullable Object requireDecided(MethodInvocation call) throws Throwable {
+    Object result = call.proceed();
+    return CurrentCall.get() == null ? result : unlessHidden(call, DECISION, result);
   }
 
   static boolean isArranged(Object bean) {
@@ -97,11 +114,16 @@ final class AdviceOrder {
           ? new Refusal("invalid request: " + thrown.getMessage())
           : thrown;
     }
-    return switch (invocation.getUserAttribute(ENDING)) {
+    return unlessHidden(call, ENDING, result);
+  }
+
+  private static @Nullable Object unlessHidden(
+      MethodInvocation call, String attribute, @Nullable Object result) throws Throwable {
+    return switch (((ProxyMethodInvocation) call).getUserAttribute(attribute)) {
       case Throwable swallowed -> throw swallowed;
       case null ->
           throw new IllegalStateException(
-              methods.get(call).name()
+              ClassUtils.getQualifiedMethodName(call.getMethod())
                   + ": skipped by an aspect (expected: an aspect that calls the method or throws)");
       default -> result;
     };

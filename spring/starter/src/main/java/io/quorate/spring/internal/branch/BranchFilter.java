@@ -38,7 +38,9 @@ record BranchFilter(BranchRoutes routes) implements Filter {
       return;
     }
     BranchExchange exchange = BranchExchange.of(http, routes);
-    exchange.isErrorPage |= request.getDispatcherType() == DispatcherType.ERROR;
+    exchange.isErrorPage |=
+        request.getDispatcherType() == DispatcherType.ERROR
+            && ((HttpServletResponse) response).getStatus() >= 400;
     // A forward or an asynchronous dispatch brings the response of the first one along.
     HeldResponse earlier = WebUtils.getNativeResponse(response, HeldResponse.class);
     HeldResponse held =

@@ -40,6 +40,16 @@ record BranchInterceptor(
 
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+    try {
+      AdviceOrder.noteDecision(call, null);
+      return decide(call);
+    } catch (Throwable thrown) {
+      AdviceOrder.noteDecision(call, thrown);
+      throw thrown;
+    }
+  }
+
+  private @Nullable Object decide(MethodInvocation call) throws Throwable {
     BranchMethod method = methods.get(call);
     BranchRef ref = identify(call, method);
     if (ref.phase() != method.phase()) {

@@ -100,12 +100,25 @@ final class HeldResponse extends HttpServletResponseWrapper {
 
   @Override
   public void sendRedirect(String location) throws IOException {
-    if (holds(SC_FOUND)) {
-      setStatus(SC_FOUND);
-      setHeader("Location", location);
-    } else {
+    if (!holdsRedirect(location, SC_FOUND)) {
       super.sendRedirect(location);
     }
+  }
+
+  @Override
+  public void sendRedirect(String location, int status) throws IOException {
+    if (!holdsRedirect(location, status)) {
+      super.sendRedirect(location, status);
+    }
+  }
+
+  private boolean holdsRedirect(String location, int status) {
+    if (!holds(status)) {
+      return false;
+    }
+    setStatus(status);
+    setHeader("Location", location);
+    return true;
   }
 
   /** Returns the error message, or the start of the body as one line. */

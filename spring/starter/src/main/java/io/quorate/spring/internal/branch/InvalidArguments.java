@@ -21,6 +21,7 @@ import org.springframework.web.method.annotation.MethodArgumentTypeMismatchExcep
 import org.springframework.web.method.support.HandlerMethodArgumentResolverComposite;
 import org.springframework.web.method.support.HandlerMethodReturnValueHandlerComposite;
 import org.springframework.web.method.support.ModelAndViewContainer;
+import org.springframework.web.multipart.support.MissingServletRequestPartException;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
 import org.springframework.web.servlet.mvc.method.annotation.ServletInvocableHandlerMethod;
 import org.springframework.web.servlet.mvc.method.annotation.ServletRequestDataBinderFactory;
@@ -47,6 +48,8 @@ final class InvalidArguments {
               : null;
       case MissingServletRequestParameterException missing ->
           missing.getParameterName() + " is missing";
+      case MissingServletRequestPartException missing ->
+          missing.getRequestPartName() + " is missing";
       case HttpMessageNotReadableException unreadable ->
           isTransportFailure(unreadable.getMostSpecificCause()) ? null : unreadable.getMessage();
       default -> null;

@@ -107,9 +107,7 @@ final class StoredResults {
         return new byte[0];
       }
       Object value = result.get();
-      if (isResponse
-          && value instanceof ResponseEntity<?> undeclared
-          && !(this instanceof EntityForm)) {
+      if (isResponse && value instanceof ResponseEntity<?> undeclared && type == Object.class) {
         return encode(Optional.ofNullable(undeclared.getBody()), true);
       }
       // Like Spring MVC, include the properties of a subclass.
@@ -117,7 +115,9 @@ final class StoredResults {
           isResponse
               && json != null
               && value.getClass() != type
-              && !(value instanceof Collection<?> || value instanceof Map<?, ?>);
+              && !(value instanceof Collection<?>
+                  || value instanceof Map<?, ?>
+                  || value instanceof ResponseEntity<?>);
       byte[] bytes =
           (usesOwnClass ? of(ResolvableType.forClass(value.getClass())) : this)
               .codec
