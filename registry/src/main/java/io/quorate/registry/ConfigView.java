@@ -123,10 +123,16 @@ public final class ConfigView<T> implements AutoCloseable {
   }
 
   /** Runs off the event loop: the reader is the application's code, and the disk may be slow. */
-  private void read(long revision, Map<String, String> entries) {
+  private void read(long revision, Map<String, String> entries, boolean wasFoundEmpty) {
     ConfigSnapshot<T> found = parse(revision, entries);
     if (found.rejected().isPresent()) {
       loadFile();
+    } else if (file != null
+        && wasFoundEmpty
+        && file.read().filter(saved -> !saved.entries().isEmpty()).isPresent()) {
+      isFileObsolete = true;
+      log.warn(
+          "registry.config.missing name={}: etcd has no entries; the cached ones are kept", name);
     } else if (file != null) {
       isFileObsolete = true;
       file.write(new SavedConfig(SavedConfig.VERSION, prefix, clock.instant(), revision, entries));
@@ -204,7 +210,8 @@ public final class ConfigView<T> implements AutoCloseable {
                   entries.put(
                       key.substring(prefixBytes).toStringUtf8(), value.getValue().toStringUtf8()));
       long revision = mirror.revision();
-      reads = reads.thenRunAsync(() -> read(revision, entries), executor);
+      boolean wasFoundEmpty = mirror.wasFoundEmpty();
+      reads = reads.thenRunAsync(() -> read(revision, entries, wasFoundEmpty), executor);
     }
 
     @Override

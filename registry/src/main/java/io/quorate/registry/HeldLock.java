@@ -102,7 +102,7 @@ public final class HeldLock implements AutoCloseable {
             .addSuccess(operation)
             .build();
     CompletableFuture<TxnResponse> answer =
-        results.ask(() -> client.call(KVGrpc.getTxnMethod(), request));
+        results.ask(() -> client.write(place.key(), KVGrpc.getTxnMethod(), request));
     CompletableFuture<Long> committed = new CompletableFuture<>();
     var unused =
         answer.whenComplete(

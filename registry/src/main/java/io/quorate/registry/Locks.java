@@ -18,6 +18,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -143,6 +144,11 @@ final class Locks {
     }
   }
 
+  /** Returns the keys of all places in queues. On the loop. */
+  Stream<ByteString> keys() {
+    return places.stream().map(WaitQueue::key);
+  }
+
   /** Reports a new lease: the keys of the previous one are gone. On the loop. */
   void leaseReplaced() {
     List.copyOf(places).forEach(WaitQueue::leaseReplaced);
@@ -244,7 +250,12 @@ final class Locks {
       if (place.owned().isDone()) {
         return;
       }
-      if (client.haveAllFailedSince(startNanos)
+      if (place.isDenied()) {
+        place.leave(
+            new RegistryUnavailableException(
+                "lock: '%s' was not acquired: PERMISSION_DENIED (expected: a user who may read and write %s)"
+                    .formatted(name, prefix.toStringUtf8())));
+      } else if (client.haveAllFailedSince(startNanos)
           || Duration.ofNanos(loop.nanos() - expiredNanos).compareTo(grace) >= 0) {
         place.leave(
             new RegistryUnavailableException(

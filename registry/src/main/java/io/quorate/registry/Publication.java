@@ -144,6 +144,10 @@ final class Publication {
     publish();
   }
 
+  ByteString key() {
+    return key;
+  }
+
   Instance instance() {
     return instance;
   }
@@ -198,6 +202,13 @@ final class Publication {
           key.toStringUtf8(),
           status.getCode(),
           status.getDescription());
+    }
+    if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+        && String.valueOf(status.getDescription()).contains("database space")
+        && written != 0
+        && instance.status() != Instance.Status.SERVING) {
+      // A full etcd still accepts a plain deletion, which also takes the instance out of service.
+      var unused = client.call(KVGrpc.getDeleteRangeMethod(), deletion().getRequestDeleteRange());
     }
     failures++;
     next = loop.again(PAUSES, failures, this::publish);
@@ -337,6 +348,25 @@ final class Publication {
     @Override
     public void connected(boolean isConnected) {
       // The lease tells whether the key is still there.
+    }
+
+    /** Reads instead of writing, which would send an event to every view of the service. */
+    @Override
+    public void resumed() {
+      var unused =
+          client
+              .call(KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(key).build())
+              .whenComplete(
+                  (found, failed) -> {
+                    KeyValue present =
+                        failed != null || found.getKvsCount() == 0
+                            ? KeyValue.getDefaultInstance()
+                            : found.getKvs(0);
+                    isReplaced &= failed != null || (found.getKvsCount() > 0 && !isOwn(present));
+                    if (present.getModRevision() != written || !present.getValue().equals(value)) {
+                      publish();
+                    }
+                  });
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.quorate.registry.internal.EtcdClient;
 import io.quorate.registry.internal.EventLoop;
 import io.quorate.registry.internal.KeyMirror;
 import io.quorate.registry.internal.LeaseKeeper;
+import io.quorate.registry.internal.LeaseSweeper;
 import io.quorate.registry.internal.Watches;
 import java.net.URI;
 import java.nio.file.Path;
@@ -40,6 +41,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,6 +157,20 @@ public final class Registry implements AutoCloseable {
   }
 
   private final class LeaseListener implements LeaseKeeper.Listener {
+    private final LeaseSweeper sweeper =
+        new LeaseSweeper(loop, client, config.checkEvery(), this::ownedKeys);
+
+    private Set<ByteString> ownedKeys() {
+      return Stream.concat(
+              registrations.stream().map(each -> each.publication().key()), locks.keys())
+          .collect(Collectors.toSet());
+    }
+
+    @Override
+    public void renewed(long id) {
+      sweeper.sweepIfDue(id);
+    }
+
     @Override
     public void granted() {
       registrations.forEach(each -> each.publication().publish());
@@ -276,7 +293,7 @@ public final class Registry implements AutoCloseable {
                 .setKey(order)
                 .setValue(new DrainMarker(Instance.Status.DRAINING.name()).write()));
     return results
-        .ask(() -> client.call(KVGrpc.getTxnMethod(), request.build()))
+        .ask(() -> client.write(order, KVGrpc.getTxnMethod(), request.build()))
         .thenAccept(
             done -> {
               if (!done.getSucceeded()) {
@@ -291,7 +308,7 @@ public final class Registry implements AutoCloseable {
   public CompletableFuture<Void> undrain(String service, String id) {
     DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(order(service, id)).build();
     return results
-        .ask(() -> client.call(KVGrpc.getDeleteRangeMethod(), request))
+        .ask(() -> client.write(request.getKey(), KVGrpc.getDeleteRangeMethod(), request))
         .thenAccept(done -> {});
   }
 

@@ -262,7 +262,15 @@ final class SharedView {
     Map<String, StoredInstance> stored = new TreeMap<>();
     guard.registered().forEach((id, each) -> stored.put(id, StoredInstance.of(each, "", 0)));
     SavedInstances saved = new SavedInstances(clock.instant(), stored);
-    writes = writes.thenRunAsync(() -> file.write(saved), executor);
+    boolean wasFoundEmpty = mirror.wasFoundEmpty();
+    writes =
+        writes.thenRunAsync(
+            () -> {
+              if (!wasFoundEmpty || file.read().isEmpty()) {
+                file.write(saved);
+              }
+            },
+            executor);
   }
 
   private void checkHold() {

@@ -56,6 +56,7 @@ final class WaitQueue {
   private boolean isBlocked;
 
   private boolean leavesWhenBlocked;
+  private boolean isDenied;
 
   /**
    * The revision in which our key was created; 0 while it is not there, and then nothing is
@@ -110,6 +111,16 @@ final class WaitQueue {
   /** Completes when the place was given up, and the first attempt to delete its key has ended. */
   CompletableFuture<Void> left() {
     return left;
+  }
+
+  /** Returns whether etcd has denied the latest request. */
+  boolean isDenied() {
+    return isDenied;
+  }
+
+  private static boolean isDenial(@Nullable Throwable failed) {
+    return failed != null
+        && Status.fromThrowable(failed).getCode() == Status.Code.PERMISSION_DENIED;
   }
 
   boolean isOver() {
@@ -188,6 +199,7 @@ final class WaitQueue {
     var unused =
         asked.whenComplete(
             (answer, failed) -> {
+              isDenied = isDenial(failed);
               if (isOver) {
                 delete(under); // It may have come after the first one.
               } else if (number != questions) {
@@ -232,8 +244,9 @@ final class WaitQueue {
           long seen = answer.getHeader().getRevision();
           if (ahead.isEmpty()) {
             watch(key, seen);
-            owned.complete(token);
-            checkLease();
+            if (owned.complete(token)) {
+              checkLease();
+            }
           } else {
             blocked(true);
             watch(ahead.getFirst().getKey(), seen);
@@ -270,6 +283,11 @@ final class WaitQueue {
     @Override
     public void connected(boolean isConnected) {
       blocked(isConnected); // A holder relies on its lease instead.
+    }
+
+    @Override
+    public void resumed() {
+      lookAhead();
     }
 
     @Override
@@ -342,7 +360,7 @@ final class WaitQueue {
         deleted.whenComplete(
             (done, failed) -> {
               left.complete(null);
-              if (failed != null && lease.id() == under) {
+              if (failed != null && lease.id() == under && !(isDenial(failed) && token == 0)) {
                 failures++;
                 loop.again(PAUSES, failures, () -> delete(under));
               }

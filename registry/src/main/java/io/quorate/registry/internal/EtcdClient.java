@@ -2,22 +2,20 @@ package io.quorate.registry.internal;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
-import io.grpc.ConnectivityState;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
-import io.quorate.core.time.Timers;
 import io.quorate.etcd.api.AuthGrpc;
 import io.quorate.etcd.api.AuthenticateRequest;
 import io.quorate.etcd.api.AuthenticateResponse;
+import io.quorate.etcd.api.KVGrpc;
+import io.quorate.etcd.api.RangeRequest;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,22 +64,9 @@ public final class EtcdClient {
    *
    * @param login the sequence number of the authentication that produced the headers
    */
-  public record Member(int number, Channel channel, long login) {}
+  public record Member(int number, Channel channel, long login, long chosenNanos) {}
 
-  private static final class Endpoint {
-    final Channel channel;
-    final FailureLog failures;
-
-    /** Whether the client has moved on from this member, and has had no response from it since. */
-    boolean isDown;
-
-    long downNanos;
-
-    Endpoint(Channel channel, FailureLog failures) {
-      this.channel = channel;
-      this.failures = failures;
-    }
-  }
+  private static final Duration ELECTION_POLL = Duration.ofMillis(200);
 
   private final EventLoop loop;
   private final List<Endpoint> members = new ArrayList<>();
@@ -97,7 +82,11 @@ public final class EtcdClient {
   private @Nullable CompletableFuture<Metadata> login;
 
   private long logins;
+  private Metadata latestHeaders = new Metadata();
+  private final Revisions revisions = new Revisions();
+  private long interruptions;
   private final Set<ClientCall<?, ?>> inFlight = new HashSet<>();
+  private final Set<CompletableFuture<?>> waiting = new HashSet<>();
   private boolean isClosed;
 
   /**
@@ -121,7 +110,7 @@ public final class EtcdClient {
       Channel channel = channels.get(i);
       String address =
           urls.size() == channels.size() ? withoutUser(urls.get(i)) : channel.authority();
-      members.add(new Endpoint(channel, new FailureLog(log, loop, address)));
+      members.add(new Endpoint(channel, new FailureLog(log, loop, address), loop.nanos()));
     }
     this.user = user;
     this.timeout = timeout;
@@ -136,6 +125,15 @@ public final class EtcdClient {
 
   Reports reports() {
     return reports;
+  }
+
+  Revisions revisions() {
+    return revisions;
+  }
+
+  /** Returns a number that grows whenever etcd may have been away. */
+  long interruptions() {
+    return interruptions;
   }
 
   /** Returns when a unary request last succeeded. */
@@ -165,11 +163,7 @@ public final class EtcdClient {
 
   /** Returns the member in use, after authenticating if necessary. */
   public CompletableFuture<Member> member() {
-    // After a long outage gRPC's own backoff is up to two minutes; the callers have a shorter one.
-    if (members.get(current).channel instanceof ManagedChannel channel
-        && channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-      channel.resetConnectBackoff();
-    }
+
     CompletableFuture<Metadata> present = login;
     if (present == null) {
       present = authenticate();
@@ -177,13 +171,22 @@ public final class EtcdClient {
     }
     long used = logins;
     return present.thenApply(
-        headers ->
-            new Member(
-                current,
-                ClientInterceptors.intercept(
-                    members.get(current).channel,
-                    MetadataUtils.newAttachHeadersInterceptor(headers)),
-                used));
+        headers -> {
+          latestHeaders = headers;
+          return member(current, headers, used);
+        });
+  }
+
+  private Member member(int number, Metadata headers, long itsLogin) {
+    Endpoint endpoint = members.get(number);
+    long now = loop.nanos();
+    interruptions += endpoint.prepare(now) ? 1 : 0;
+    return new Member(
+        number,
+        ClientInterceptors.intercept(
+            endpoint.channel, MetadataUtils.newAttachHeadersInterceptor(headers)),
+        itsLogin,
+        now);
   }
 
   private CompletableFuture<Metadata> authenticate() {
@@ -195,7 +198,7 @@ public final class EtcdClient {
     }
     AuthenticateRequest request =
         AuthenticateRequest.newBuilder().setName(user.name()).setPassword(user.password()).build();
-    Member member = new Member(current, members.get(current).channel, logins);
+    Member member = member(current, new Metadata(), logins);
     CompletableFuture<AuthenticateResponse> response =
         send(member, AuthGrpc.getAuthenticateMethod(), request);
     return response.handle(
@@ -206,7 +209,7 @@ public final class EtcdClient {
             login = null;
             Status status = Status.fromThrowable(failed);
             report(member, AuthGrpc.getAuthenticateMethod(), status);
-            leave(member);
+            leave(member, status);
             throw new CompletionException(failed);
           }
           return headers;
@@ -221,29 +224,133 @@ public final class EtcdClient {
   }
 
   /**
-   * Sends a request. It is retried only if the token has expired, and only once.
+   * Sends a request. A read, and a write that has certainly had no effect, moves on to the other
+   * members and waits for an election. An expired token is renewed once.
    *
    * @return fails with a {@link io.grpc.StatusException} or {@link io.grpc.StatusRuntimeException}
    */
   public <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
-    return attempt(method, request, true);
+    Request<Q, R> call = new Request<>(method, request);
+    call.attempt();
+    return call.result;
   }
 
-  private <Q, R> CompletableFuture<R> attempt(
-      MethodDescriptor<Q, R> method, Q request, boolean isFirst) {
-    return member()
-        .thenCompose(
-            member ->
-                send(member, method, request)
-                    .exceptionallyCompose(
-                        failed -> {
-                          Status status = Status.fromThrowable(failed);
-                          if (dropExpiredToken(member, status) && isFirst) {
-                            return attempt(method, request, false);
-                          }
-                          failed(member, method, status);
-                          return CompletableFuture.failedFuture(failed);
-                        }));
+  /**
+   * Sends a write that its caller cannot repeat. A frozen member would leave its outcome unknown,
+   * so a read of {@code key} first finds one that serves.
+   */
+  public <Q, R> CompletableFuture<R> write(
+      ByteString key, MethodDescriptor<Q, R> method, Q request) {
+    if (members.size() == 1) {
+      return call(method, request);
+    }
+    return call(
+            KVGrpc.getRangeMethod(),
+            RangeRequest.newBuilder().setKey(key).setCountOnly(true).build())
+        .handle(
+            (found, failed) ->
+                failed != null && Failover.isMemberFault(Status.fromThrowable(failed))
+                    ? CompletableFuture.<R>failedFuture(failed)
+                    : call(method, request))
+        .thenCompose(written -> written);
+  }
+
+  /**
+   * Sends an idempotent request, and to all members after each {@code delay} without a response.
+   */
+  <Q, R> CompletableFuture<R> hedged(MethodDescriptor<Q, R> method, Q request, Duration delay) {
+    CompletableFuture<R> result = call(method, request);
+    if (members.size() > 1) {
+      hedgeLater(result, method, request, delay);
+    }
+    return result;
+  }
+
+  private <Q, R> void hedgeLater(
+      CompletableFuture<R> result, MethodDescriptor<Q, R> method, Q request, Duration delay) {
+    loop.after(
+        delay,
+        () -> {
+          if (!result.isDone()) {
+            for (int number = 0; number < members.size(); number++) {
+              var unused =
+                  send(member(number, latestHeaders, logins), method, request)
+                      .thenAccept(result::complete);
+            }
+            hedgeLater(result, method, request, delay);
+          }
+        });
+  }
+
+  /** The attempts of one {@link #call}. */
+  private final class Request<Q, R> {
+    final CompletableFuture<R> result = new CompletableFuture<>();
+    private final MethodDescriptor<Q, R> method;
+    private final Q request;
+    private final long startNanos = loop.nanos();
+    private boolean hasRenewedToken;
+    private int failures;
+
+    /** Whether a member has failed in a way that an election or a new connection can end. */
+    private boolean mayRecover;
+
+    Request(MethodDescriptor<Q, R> method, Q request) {
+      this.method = method;
+      this.request = request;
+    }
+
+    void attempt() {
+      var unused =
+          member()
+              .whenComplete(
+                  (member, failed) -> {
+                    if (failed == null) {
+                      sendTo(member);
+                    } else {
+                      retryOrFail(failed, true);
+                    }
+                  });
+    }
+
+    private void sendTo(Member member) {
+      var unused =
+          send(member, method, request)
+              .whenComplete(
+                  (response, failed) -> {
+                    Status status = failed == null ? Status.OK : Status.fromThrowable(failed);
+                    if (failed == null) {
+                      result.complete(response);
+                    } else if (dropExpiredToken(member, status) && !hasRenewedToken) {
+                      hasRenewedToken = true;
+                      attempt();
+                    } else {
+                      failed(member, method, status);
+                      retryOrFail(failed, Failover.isRepeatable(request, status));
+                    }
+                  });
+    }
+
+    private void retryOrFail(Throwable failed, boolean isRepeatable) {
+      Status status = Status.fromThrowable(failed);
+      mayRecover |= Failover.isElection(status) || Failover.isTimeout(status);
+      boolean mayRetry =
+          isRepeatable && Failover.isMemberFault(status) && !isClosed && !result.isDone();
+      if (mayRetry && ++failures < members.size()) {
+        attempt();
+      } else if (mayRetry
+          && mayRecover
+          && loop.nanos() - startNanos < timeout.toNanos() * members.size()) {
+        waiting.add(result);
+        loop.after(
+            ELECTION_POLL,
+            () -> {
+              waiting.remove(result);
+              attempt();
+            });
+      } else {
+        result.completeExceptionally(failed);
+      }
+    }
   }
 
   /**
@@ -275,7 +382,7 @@ public final class EtcdClient {
       case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> report(member, method, status);
       default -> {
         report(member, method, status);
-        leave(member);
+        leave(member, status);
       }
     }
   }
@@ -303,12 +410,19 @@ public final class EtcdClient {
   public void close() {
     isClosed = true;
     List.copyOf(inFlight).forEach(call -> call.cancel("closed", null));
+    waiting.forEach(
+        result ->
+            result.completeExceptionally(Status.CANCELLED.withDescription("closed").asException()));
   }
 
-  private void leave(Member member) {
+  private void leave(Member member, Status status) {
     Endpoint endpoint = members.get(member.number);
-    endpoint.isDown = true;
+    interruptions++;
+    endpoint.isDown = !Failover.isElection(status);
     endpoint.downNanos = loop.nanos();
+    if (Failover.isMemberFault(status) && !isClosed) {
+      endpoint.reconnect(member.chosenNanos, loop.nanos());
+    }
     if (member.number == current) {
       current = (current + 1) % members.size();
     }
@@ -320,50 +434,20 @@ public final class EtcdClient {
       return CompletableFuture.failedFuture(
           Status.CANCELLED.withDescription("closed").asException());
     }
-    CompletableFuture<R> response = new CompletableFuture<>();
     ClientCall<Q, R> call = member.channel.newCall(method, CallOptions.DEFAULT);
     inFlight.add(call);
-    Timers.Timer limit =
-        loop.after(timeout, () -> call.cancel("no response within " + timeout, null));
-    ClientCalls.asyncUnaryCall(
-        call,
-        request,
-        new StreamObserver<R>() {
-          @Override
-          public void onNext(R value) {
-            reports.answered(method, Status.OK);
-            loop.execute(
-                () -> {
-                  answeredNanos = loop.nanos();
-                  limit.cancel();
-                  inFlight.remove(call);
-                  succeeded(member, method);
-                  response.complete(value);
-                });
-          }
-
-          @Override
-          public void onError(Throwable failure) {
-            reports.answered(method, Status.fromThrowable(failure));
-            loop.execute(
-                () -> {
-                  limit.cancel();
-                  inFlight.remove(call);
-                  response.completeExceptionally(failure);
-                });
-          }
-
-          @Override
-          public void onCompleted() {
-            // A proxy may close a call with OK although it has delivered no response.
-            loop.execute(
-                () -> {
-                  if (!response.isDone()) {
-                    onError(Status.INTERNAL.withDescription("no response").asException());
-                  }
-                });
-          }
-        });
-    return response;
+    long before = revisions.highest();
+    return SingleResponse.send(
+            loop, call, !method.getType().clientSendsOneMessage(), request, timeout)
+        .whenComplete(
+            (response, failed) -> {
+              inFlight.remove(call);
+              reports.answered(method, failed == null ? Status.OK : Status.fromThrowable(failed));
+              if (failed == null) {
+                answeredNanos = loop.nanos();
+                succeeded(member, method);
+                interruptions += revisions.wentBack(before, response) ? 1 : 0;
+              }
+            });
   }
 }

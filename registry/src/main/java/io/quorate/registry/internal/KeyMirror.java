@@ -1,5 +1,7 @@
 package io.quorate.registry.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Timers;
@@ -9,6 +11,7 @@ import io.quorate.etcd.api.KeyValue;
 import io.quorate.etcd.api.RangeRequest;
 import io.quorate.etcd.api.RangeResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +77,7 @@ public final class KeyMirror implements AutoCloseable {
   private long revision;
 
   private boolean isLive;
+  private boolean isFromListing;
   private int failures;
   private Watches.@Nullable Watcher watcher;
   private Timers.Timer next = () -> {};
@@ -127,6 +131,14 @@ public final class KeyMirror implements AutoCloseable {
     return revision;
   }
 
+  /**
+   * Returns whether the prefix was found empty, as in an etcd that has lost its data, rather than
+   * seen to become empty. A disk cache is then the only copy of what it had.
+   */
+  public boolean wasFoundEmpty() {
+    return isFromListing && keys.isEmpty();
+  }
+
   /** Whether it follows etcd. */
   public boolean isLive() {
     return isLive;
@@ -150,8 +162,8 @@ public final class KeyMirror implements AutoCloseable {
                     if (revision == 0) {
                       listener.live(false);
                     }
-                    // One member that is down, or one slow connection, is not an outage.
-                    if (failures >= Math.max(2, client.members())) {
+                    // One slow connection is not an outage.
+                    if (failures >= 2) {
                       listener.unreadable();
                     }
                   } else {
@@ -200,6 +212,7 @@ public final class KeyMirror implements AutoCloseable {
     boolean isFirst = revision == 0;
     NavigableSet<ByteString> changed = differences(keys, listed.keys);
     keys = listed.keys;
+    isFromListing = true;
     revision = listed.revision;
     if (isFirst || !changed.isEmpty()) {
       listener.changed(changed);
@@ -225,8 +238,18 @@ public final class KeyMirror implements AutoCloseable {
   }
 
   private final class Follower implements Watches.Listener {
+    /** The events that wait until the copy has been verified after an outage; otherwise null. */
+    private @Nullable List<List<Event>> held;
+
+    private int connections;
+
     @Override
     public void changed(List<Event> events) {
+      if (held != null) {
+        held.add(events);
+        return;
+      }
+      isFromListing = false;
       NavigableSet<ByteString> changed =
           new TreeSet<>(ByteString.unsignedLexicographicalComparator());
       for (Event each : events) {
@@ -244,8 +267,44 @@ public final class KeyMirror implements AutoCloseable {
 
     @Override
     public void connected(boolean isConnected) {
-      isLive = isConnected;
-      listener.live(isConnected);
+      connections++;
+      if (!isConnected && held == null) {
+        held = new ArrayList<>();
+      }
+      if (!isConnected || held == null) {
+        isLive = isConnected;
+        listener.live(isConnected);
+      }
+    }
+
+    /** Events apply to this copy only if etcd had the same keys and values at its revision. */
+    @Override
+    public void resumed() {
+      int connection = connections;
+      Watches.Watcher resumed = requireNonNull(watcher);
+      var unused =
+          list(prefix, revision, false, emptyKeys())
+              .whenComplete(
+                  (listed, failed) -> {
+                    if (isClosed || connection != connections || !resumed.equals(watcher)) {
+                      return;
+                    }
+                    if (failed == null && listed.keys.equals(keys)) {
+                      List<List<Event>> missed = requireNonNull(held);
+                      held = null;
+                      connected(true);
+                      missed.stream().takeWhile(each -> !isClosed).forEach(this::changed);
+                      return;
+                    }
+                    if (failed == null) {
+                      log.error(
+                          "registry.etcd.rewound prefix={} revision={}: etcd has another history, and fencing tokens may repeat",
+                          prefix.toStringUtf8(),
+                          revision);
+                    }
+                    resumed.close();
+                    lost("not verified after an outage");
+                  });
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.quorate.etcd.api.LeaseKeepAliveRequest;
 import io.quorate.etcd.api.LeaseRevokeRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,9 @@ public final class LeaseKeeper {
 
     /** The lease was overdue, and lives after all: its keys are there unless they were deleted. */
     void recovered();
+
+    /** The lease was renewed. */
+    default void renewed(long id) {}
   }
 
   private final EventLoop loop;
@@ -166,7 +170,8 @@ public final class LeaseKeeper {
     failures = 0;
     isGranted = true;
     renewedNanos = asked;
-    next = loop.after(ttl.dividedBy(3), this::renew);
+    long untilDue = asked + ttl.toNanos() / 3 - loop.nanos();
+    next = loop.after(Duration.ofNanos(Math.max(untilDue, ttl.toNanos() / 100)), this::renew);
     if (isNew) {
       listener.granted();
     } else if (wasOverdue) {
@@ -180,9 +185,10 @@ public final class LeaseKeeper {
     long asked = loop.nanos();
     var unused =
         client
-            .call(
+            .hedged(
                 LeaseGrpc.getLeaseKeepAliveMethod(),
-                LeaseKeepAliveRequest.newBuilder().setID(renewed).build())
+                LeaseKeepAliveRequest.newBuilder().setID(renewed).build(),
+                ttl.dividedBy(10))
             .whenComplete(
                 (answer, failed) -> {
                   if (isClosed || id != renewed) {
@@ -192,7 +198,12 @@ public final class LeaseKeeper {
                     failures++;
                     next = loop.again(pauses, failures, this::renew);
                   } else if (answer.getTTL() > 0) {
-                    lives(asked);
+                    // grpc-proxy reports the remaining time if its own renewal has failed.
+                    lives(
+                        asked
+                            - TimeUnit.SECONDS.toNanos(
+                                Math.max(0, ttl.toSeconds() - answer.getTTL())));
+                    listener.renewed(renewed);
                   } else {
                     log.warn("registry.lease.ended lease={}", Long.toHexString(id));
                     replace();

@@ -15,6 +15,7 @@ import io.quorate.etcd.api.WatchResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * idle, the JVM would then discard and recompile the transport code that it had optimized for a
  * connection that only receives, which costs more CPU than many minutes of heartbeats.
  *
+ * <p>etcd's grpc-proxy assigns its own ids, and confirms creations in any order. Until the server
+ * has returned a requested id, only one creation is therefore outstanding at a time.
+ *
  * <p>Used on the {@link EventLoop}.
  */
 final class WatchStream extends ClientCall.Listener<WatchResponse> {
@@ -50,7 +54,12 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   /** Receives the responses of a stream, and its end. Not called after the stream has ended. */
   interface Owner {
     /** Handles a response for a watcher. */
-    void received(WatchResponse response);
+    void received(long watcher, WatchResponse response);
+
+    /**
+     * Offers to create a rejected watcher on a stream with a new token; returns whether it does.
+     */
+    boolean retries(long watcher);
 
     /** etcd has rejected a watcher, and the stream has ended. */
     void rejected(long watcher, String why);
@@ -71,8 +80,15 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   private final ClientCall<WatchRequest, WatchResponse> call;
   private final Map<Long, WatchCreateRequest> watchers = new LinkedHashMap<>();
 
-  /** The ids of the creations without a response yet; etcd responds in order. */
+  /** The ids of the creations without a response yet, oldest first. */
   private final Deque<Long> creating = new ArrayDeque<>();
+
+  private final Deque<Long> unsent = new ArrayDeque<>();
+  private final Map<Long, Long> byServerId = new HashMap<>();
+  private final Map<Long, Long> serverIds = new HashMap<>();
+
+  /** Whether the server uses the requested ids; null before the first confirmation. */
+  private @Nullable Boolean keepsIds;
 
   /** Built once, for the key of the first watcher: the user is permitted to read that. */
   private @Nullable WatchRequest heartbeat;
@@ -116,15 +132,31 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
 
   void create(WatchCreateRequest watcher) {
     watchers.put(watcher.getWatchId(), watcher);
-    creating.add(watcher.getWatchId());
-    call.sendMessage(WatchRequest.newBuilder().setCreateRequest(watcher).build());
+    unsent.add(watcher.getWatchId());
+    sendCreations();
   }
 
+  private void sendCreations() {
+    while (!isEnded && !unsent.isEmpty() && (creating.isEmpty() || Boolean.TRUE.equals(keepsIds))) {
+      WatchCreateRequest watcher = watchers.get(unsent.remove());
+      if (watcher != null) {
+        creating.add(watcher.getWatchId());
+        call.sendMessage(WatchRequest.newBuilder().setCreateRequest(watcher).build());
+      }
+    }
+  }
+
+  /** A watcher that is not confirmed yet is cancelled when it is. */
   void cancel(long watcher) {
     watchers.remove(watcher);
+    Long id = serverIds.remove(watcher);
+    if (id == null || isEnded) {
+      return;
+    }
+    byServerId.remove(id);
     call.sendMessage(
         WatchRequest.newBuilder()
-            .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(watcher))
+            .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
             .build());
   }
 
@@ -188,6 +220,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
         () -> {
           if (!isEnded) {
             receive(response);
+            sendCreations();
           }
         });
     call.request(1);
@@ -198,32 +231,60 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     if (response.getCreated() || creating.isEmpty() || creating.getLast() == HEARTBEAT_ID) {
       isAwaitingResponse = false;
     }
-    Long created = response.getCreated() ? creating.poll() : null;
+    Long created = response.getCreated() ? takeCreation(response) : null;
     if (created == null) {
       forward(response);
     } else if (created == HEARTBEAT_ID) {
       revision = response.getHeader().getRevision();
-      isTokenExpired = !response.getCancelReason().contains("range is empty");
+      isTokenExpired =
+          !response.getCancelReason().isEmpty()
+              && !response.getCancelReason().contains("range is empty");
     } else if (response.getCanceled() && response.getCompactRevision() == 0) {
       reject(created, response.getCancelReason());
     } else {
       client.succeeded(member, WatchGrpc.getWatchMethod());
+      if (keepsIds == null) {
+        keepsIds = response.getWatchId() == created;
+      }
+      serverIds.put(created, response.getWatchId());
+      byServerId.put(response.getWatchId(), created);
+      if (!watchers.containsKey(created)) {
+        cancel(created);
+      }
       forward(response);
     }
   }
 
-  private void forward(WatchResponse response) {
+  /** A rejection carries no id, and belongs to the oldest creation. */
+  private @Nullable Long takeCreation(WatchResponse response) {
+    Long id = response.getWatchId();
     if (response.getCanceled()) {
-      watchers.remove(response.getWatchId());
+      return creating.poll();
     }
-    owner.received(response);
+    if (Boolean.TRUE.equals(keepsIds)) {
+      return creating.remove(id) ? id : null;
+    }
+    return byServerId.containsKey(id) ? null : creating.poll();
+  }
+
+  private void forward(WatchResponse response) {
+    Long watcher = byServerId.get(response.getWatchId());
+    if (watcher == null) {
+      return; // A progress response, or a watcher that was cancelled.
+    }
+    if (response.getCanceled() || response.getCompactRevision() > 0) {
+      cancel(watcher);
+    }
+    owner.received(watcher, response);
   }
 
   /** A stream keeps the token with which it was opened, so a new token needs a new stream. */
   private void reject(long watcher, String why) {
     Status status = Status.UNAUTHENTICATED.withDescription("watch: " + why);
     end(why);
-    client.dropExpiredToken(member, status);
+    if (client.dropExpiredToken(member, status) && owner.retries(watcher)) {
+      return;
+    }
     client.failed(member, WatchGrpc.getWatchMethod(), status);
     owner.rejected(watcher, why);
   }

@@ -35,6 +35,12 @@ public final class Watches implements AutoCloseable {
     /** Reports whether changes are delivered without delay from now on. */
     void connected(boolean isConnected);
 
+    /**
+     * Reports a reconnection, right after {@link #connected}. etcd may have been restored in
+     * between, so that the events continue another history than the one that the listener knows.
+     */
+    default void resumed() {}
+
     /** Reports that the watcher has ended and cannot resume: the keys have to be read again. */
     void lost(String why);
   }
@@ -53,6 +59,9 @@ public final class Watches implements AutoCloseable {
 
     /** Whether the listener has been told {@link #isConnected} at least once. */
     private boolean isReported;
+
+    /** Whether the watcher was added to an open stream, whose token may have expired. */
+    private boolean isLate;
 
     /** The events of a fragmented response that is not complete yet. */
     private final List<Event> fragments = new ArrayList<>();
@@ -77,10 +86,21 @@ public final class Watches implements AutoCloseable {
 
     private void connected(boolean now) {
       if (isConnected != now || !isReported) {
+        boolean isResumed = now && isReported;
         isConnected = now;
         isReported = true;
         listener.connected(now);
+        if (isResumed && watchers.containsKey(id)) {
+          listener.resumed();
+        }
       }
+    }
+
+    private boolean covers(ByteString other) {
+      var order = ByteString.unsignedLexicographicalComparator();
+      return end.isEmpty()
+          ? other.equals(key)
+          : order.compare(other, key) >= 0 && order.compare(other, end) < 0;
     }
 
     private void lost(String why) {
@@ -133,6 +153,7 @@ public final class Watches implements AutoCloseable {
     Watcher watcher = new Watcher(lastId, key, end, from, listener);
     watchers.put(watcher.id, watcher);
     if (stream != null) {
+      watcher.isLate = true;
       stream.create(watcher.request());
     } else {
       open();
@@ -162,7 +183,11 @@ public final class Watches implements AutoCloseable {
   private void start(WatchStream opened) {
     stream = opened;
     opened.start();
-    watchers.values().forEach(each -> opened.create(each.request()));
+    for (Watcher each : List.copyOf(watchers.values())) {
+      each.isLate = false;
+      each.fragments.clear();
+      opened.create(each.request());
+    }
   }
 
   private void disconnected() {
@@ -201,11 +226,22 @@ public final class Watches implements AutoCloseable {
     private final long openedNanos = loop.nanos();
 
     @Override
-    public void received(WatchResponse response) {
-      Watcher watcher = watchers.get(response.getWatchId());
-      if (watcher != null) { // Otherwise a progress response, or a watcher that was closed.
+    public void received(long id, WatchResponse response) {
+      Watcher watcher = watchers.get(id);
+      if (watcher != null) {
         deliver(watcher, response);
       }
+    }
+
+    @Override
+    public boolean retries(long id) {
+      Watcher watcher = watchers.get(id);
+      if (watcher != null && !watcher.isLate) {
+        return false;
+      }
+      stream = null;
+      open();
+      return true;
     }
 
     @Override
@@ -232,8 +268,8 @@ public final class Watches implements AutoCloseable {
     }
   }
 
-  private static void deliver(Watcher watcher, WatchResponse response) {
-    if (response.getCanceled()) {
+  private void deliver(Watcher watcher, WatchResponse response) {
+    if (response.getCanceled() || response.getCompactRevision() > 0) {
       watcher.lost(
           response.getCompactRevision() > 0
               ? "compacted up to revision " + response.getCompactRevision()
@@ -246,6 +282,10 @@ public final class Watches implements AutoCloseable {
       } else {
         watcher.connected(true);
       }
+    } else if (!response.getEventsList().stream()
+        .allMatch(event -> watcher.covers(event.getKv().getKey()))) {
+      watcher.close();
+      watcher.lost("an event outside the watched range");
     } else {
       response.getEventsList().stream()
           .filter(event -> event.getKv().getModRevision() >= watcher.next)
@@ -254,6 +294,7 @@ public final class Watches implements AutoCloseable {
         List<Event> events = List.copyOf(watcher.fragments);
         watcher.fragments.clear();
         watcher.next = events.getLast().getKv().getModRevision() + 1;
+        client.revisions().saw(watcher.next - 1);
         watcher.listener.changed(events);
       }
     }

@@ -145,14 +145,26 @@ public final class RegistryTool {
   }
 
   /** Fails early with the reason, because a view would wait for etcd indefinitely. */
-  private void requireConnection()
+  private void requireConnection(String service)
       throws InterruptedException, ExecutionException, TimeoutException {
-    var unused = await(registry.services());
+    try {
+      var unused = await(registry.services());
+    } catch (ExecutionException failed) {
+      if (Status.fromThrowable(failed).getCode() != Status.Code.PERMISSION_DENIED) {
+        throw failed;
+      }
+      // The user may be allowed to read this service alone.
+      try (ServiceView view = registry.view(service)) {
+        CompletableFuture<ServiceSnapshot> first = view.first();
+        view.onFailure(why -> first.completeExceptionally(failed.getCause()));
+        var unused = await(first);
+      }
+    }
   }
 
   private void show(String service)
       throws InterruptedException, ExecutionException, TimeoutException {
-    requireConnection();
+    requireConnection(service);
     try (ServiceView view = registry.view(service)) {
       print(await(view.first()));
     }
@@ -179,7 +191,7 @@ public final class RegistryTool {
   /** Prints the instances after each change, until the process is stopped. */
   private void watch(String service)
       throws InterruptedException, ExecutionException, TimeoutException {
-    requireConnection();
+    requireConnection(service);
     ServiceView view = registry.view(service);
     view.onChange(
         snapshot -> {

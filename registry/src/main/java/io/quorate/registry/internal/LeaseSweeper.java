@@ -1,0 +1,75 @@
+package io.quorate.registry.internal;
+
+import com.google.protobuf.ByteString;
+import io.quorate.etcd.api.KVGrpc;
+import io.quorate.etcd.api.LeaseGrpc;
+import io.quorate.etcd.api.LeaseTimeToLiveRequest;
+import io.quorate.etcd.api.TxnRequest;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the keys under this process's lease that it no longer owns. A restore from a backup, or a
+ * write that a frozen member applies late, brings such keys back, and the renewals would then keep
+ * a released lock taken for ever. Used on the {@link EventLoop}.
+ */
+public final class LeaseSweeper {
+  private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
+
+  private final EventLoop loop;
+  private final EtcdClient client;
+  private final Duration interval;
+  private final Supplier<Set<ByteString>> owned;
+  private long interruptions;
+  private long sweptNanos;
+
+  /**
+   * Creates a sweeper that acts after each interruption, and otherwise once per {@code interval}.
+   */
+  public LeaseSweeper(
+      EventLoop loop, EtcdClient client, Duration interval, Supplier<Set<ByteString>> owned) {
+    this.loop = loop;
+    this.client = client;
+    this.interval = interval;
+    this.owned = owned;
+    sweptNanos = loop.nanos();
+  }
+
+  /** Called after each renewal. A failed sweep is itself an interruption, and so is repeated. */
+  public void sweepIfDue(long lease) {
+    if (interruptions == client.interruptions() && loop.nanos() - sweptNanos < interval.toNanos()) {
+      return;
+    }
+    interruptions = client.interruptions();
+    sweptNanos = loop.nanos();
+    var unused =
+        client
+            .call(
+                LeaseGrpc.getLeaseTimeToLiveMethod(),
+                LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build())
+            .thenAccept(
+                found -> {
+                  Set<ByteString> kept = owned.get();
+                  found.getKeysList().stream()
+                      .filter(key -> !kept.contains(key))
+                      .forEach(key -> delete(key, lease));
+                });
+  }
+
+  private void delete(ByteString key, long lease) {
+    TxnRequest.Builder request = TxnRequest.newBuilder().addCompare(Conditions.under(key, lease));
+    request.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(key);
+    var unused =
+        client
+            .call(KVGrpc.getTxnMethod(), request.build())
+            .thenAccept(
+                done -> {
+                  if (done.getSucceeded()) {
+                    log.warn("registry.key.orphaned key={}", key.toStringUtf8());
+                  }
+                });
+  }
+}

@@ -1,0 +1,48 @@
+package io.quorate.registry.internal;
+
+import io.quorate.etcd.api.DeleteRangeResponse;
+import io.quorate.etcd.api.RangeResponse;
+import io.quorate.etcd.api.TxnResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Notices that etcd has gone back to an earlier revision, as after a restore. Used on the loop. */
+final class Revisions {
+  private static final Logger log = LoggerFactory.getLogger(EtcdClient.class);
+
+  private long highest;
+
+  long highest() {
+    return highest;
+  }
+
+  void saw(long revision) {
+    highest = Math.max(highest, revision);
+  }
+
+  /**
+   * Returns whether a response shows that etcd went back. Only linearizable requests can, because a
+   * member may lag behind.
+   *
+   * @param before the {@link #highest} revision when the request was sent
+   */
+  boolean wentBack(long before, Object response) {
+    long revision =
+        switch (response) {
+          case RangeResponse range -> range.getHeader().getRevision();
+          case TxnResponse txn -> txn.getHeader().getRevision();
+          case DeleteRangeResponse deleted -> deleted.getHeader().getRevision();
+          default -> 0;
+        };
+    if (revision == 0 || revision >= Math.min(before, highest)) {
+      saw(revision);
+      return false;
+    }
+    log.error(
+        "registry.etcd.rewound from={} to={}: etcd has lost writes, and fencing tokens may repeat",
+        highest,
+        revision);
+    highest = revision;
+    return true;
+  }
+}
