@@ -24,7 +24,8 @@ import java.util.function.IntSupplier;
  * #PROBE_INTERVAL} to measure it again, as Envoy's adaptive concurrency filter does.
  *
  * <p>Shedding stops after {@link #CALM} without timeouts or rejections from the service, if the
- * limit was not reached in that time or latency is back to normal.
+ * limit was not reached in that time or latency is back to normal. It also stops if rejections
+ * {@linkplain QuotaDetector do not fall with the limit}.
  *
  * <p>Thread-safe. Only the first {@value #SAMPLES_MAX} calls of a window take the lock.
  */
@@ -68,6 +69,7 @@ final class AdaptiveLimit implements ConcurrencyLimit {
 
   // The remaining fields are guarded by the lock.
   private final QueueDetector queue = new QueueDetector();
+  private final QuotaDetector quota = new QuotaDetector();
   private LoadSample sample = new LoadSample();
   private LoadSample previous = new LoadSample();
   private long previousAt;
@@ -169,6 +171,13 @@ final class AdaptiveLimit implements ConcurrencyLimit {
     }
     try {
       isSkipping = false;
+      if (quota.observe(now, latencyNanos, signal, isShedding)) {
+        lift();
+        sample = new LoadSample();
+      }
+      if (signal == Signal.REJECTION && quota.isTolerating()) {
+        return;
+      }
       if (signal != Signal.RESPONSE) {
         droppedAt = now;
         wasRejected = signal == Signal.REJECTION;

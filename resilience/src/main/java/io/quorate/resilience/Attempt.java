@@ -145,7 +145,13 @@ abstract class Attempt extends CallWatch.Watched {
           found.kind() == Kind.OVERLOAD
               ? Signal.REJECTION
               : isTooSlow ? Signal.TIMEOUT : Signal.RESPONSE);
-      count(now, settings.breaker().window().toRecord(found, result, failure));
+      if (found == Classification.UNRECOGNIZED
+          && failure != null
+          && settings.breaker().window().skipsUnknown(failure)) {
+        uncount();
+      } else {
+        count(now, settings.breaker().window().toRecord(found, result, failure));
+      }
     }
     environment.ended(
         latency,

@@ -114,7 +114,8 @@ final class CallRetries {
       case ALWAYS -> true;
       case IF_LISTED ->
           settings.retryOn().includes(classification.httpStatus())
-              || (failure != null && settings.retryOn().includes(failure));
+              || (failure != null
+                  && settings.retryOn().forStatus(classification.httpStatus()).includes(failure));
     };
   }
 

@@ -41,7 +41,10 @@ public final class Classification {
   /** A failure that lowers the concurrency limit too, unless the caller was impatient. */
   static final Classification TIMEOUT = new Classification(Kind.FAILURE, Retry.ALWAYS);
 
-  /** An exception of a type that the policy does not know, and takes for a business error. */
+  /**
+   * An exception of a type that the policy does not know, and counts neither as a success nor as a
+   * failure.
+   */
   static final Classification UNRECOGNIZED = new Classification(Kind.CALLER_ERROR, Retry.IF_LISTED);
 
   private final Kind kind;

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,9 +38,6 @@ final class ClassificationRules {
           ExecutionException.class,
           InvocationTargetException.class,
           UndeclaredThrowableException.class);
-
-  /** SQLSTATE classes: connection, insufficient resources, operator intervention, system error. */
-  private static final Set<String> SQL_FAILURES = Set.of("08", "53", "57", "58");
 
   private final List<Classifier> classifiers;
 
@@ -83,7 +81,12 @@ final class ClassificationRules {
         chain.stream().anyMatch(ClassificationRules::isInfrastructure)
             || chain.stream().allMatch(each -> UNSPECIFIC.contains(each.getClass()))
             || retryOn.includes(failure);
-    return isFailure ? Classification.failure() : Classification.UNRECOGNIZED;
+    if (isFailure) {
+      return Classification.failure();
+    }
+    return chain.stream().anyMatch(each -> StoreErrors.kindOf(each) == Kind.CALLER_ERROR)
+        ? Classification.callerError()
+        : Classification.UNRECOGNIZED;
   }
 
   private @Nullable Classification custom(List<? extends @Nullable Object> outcomes) {
@@ -114,8 +117,13 @@ final class ClassificationRules {
         || failure instanceof CancellationException) {
       return Classification.ignored();
     }
+    Classification http =
+        failure instanceof IOException io ? HttpResponses.ofUrlConnection(io) : null;
+    if (http != null) {
+      return http;
+    }
     if (failure instanceof FileNotFoundException) {
-      return Classification.UNRECOGNIZED; // HttpURLConnection's 404
+      return Classification.UNRECOGNIZED;
     }
     // Clients have no common type for timeouts, but agree on the name.
     if (failure.getClass().getName().endsWith("TimeoutException")) {
@@ -145,20 +153,10 @@ final class ClassificationRules {
         : found;
   }
 
+  /** A client that tries several addresses attaches their failures as suppressed exceptions. */
   private static boolean isInfrastructure(Throwable failure) {
-    return failure instanceof IOException || Sql.isFailure(failure);
-  }
-
-  /** Separate, because the module {@code java.sql} may be absent. */
-  private static final class Sql {
-    private static final boolean IS_PRESENT = ModuleLayer.boot().findModule("java.sql").isPresent();
-
-    static boolean isFailure(Throwable failure) {
-      if (!IS_PRESENT || !(failure instanceof java.sql.SQLException sql)) {
-        return false;
-      }
-      String state = sql.getSQLState();
-      return state == null || state.length() < 2 || SQL_FAILURES.contains(state.substring(0, 2));
-    }
+    return failure instanceof IOException
+        || StoreErrors.kindOf(failure) == Kind.FAILURE
+        || Stream.of(failure.getSuppressed()).anyMatch(ConnectException.class::isInstance);
   }
 }

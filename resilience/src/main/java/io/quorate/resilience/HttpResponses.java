@@ -1,17 +1,24 @@
 package io.quorate.resilience;
 
+import java.io.FileNotFoundException;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Flow;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recognizes the responses and exceptions of the JDK's and Spring's HTTP clients. Types are matched
- * by name, so that neither Spring nor the module {@code java.net.http} has to be present, and
- * Spring's are read by reflection, which works with every version and class loader.
+ * Recognizes the responses and exceptions of the common HTTP clients. Types are matched by name and
+ * read by reflection, so that none of them, nor the module {@code java.net.http}, has to be
+ * present.
  */
 @SuppressWarnings("ReferenceEquality") // Two of the classifiers are sentinels.
 final class HttpResponses {
@@ -19,14 +26,46 @@ final class HttpResponses {
   private static final String RETRY_AFTER = "Retry-After";
   private static final String JDK = "java.net.http.HttpResponse";
 
-  /** Spring's types that have {@code getStatusCode()}, and their accessors for the headers. */
-  private static final Map<String, String> SPRING =
-      Map.of(
-          "org.springframework.http.ResponseEntity", "getHeaders",
-          "org.springframework.http.client.ClientHttpResponse", "getHeaders",
-          "org.springframework.web.client.RestClientResponseException", "getResponseHeaders",
-          "org.springframework.web.reactive.function.client.WebClientResponseException",
-              "getHeaders");
+  /**
+   * The chains of methods that lead to a status and to {@code Retry-After}. A method that ends in
+   * {@code (name)} gets the header's name.
+   */
+  private record Accessors(String status, String retryAfter) {}
+
+  private static final Accessors SPRING =
+      new Accessors("getStatusCode.value", "getHeaders.getFirst(name)");
+  private static final Map<String, Accessors> TYPES =
+      Map.ofEntries(
+          Map.entry("org.springframework.http.ResponseEntity", SPRING),
+          Map.entry("org.springframework.http.client.ClientHttpResponse", SPRING),
+          Map.entry("org.springframework.web.ErrorResponseException", SPRING),
+          Map.entry(
+              "org.springframework.web.reactive.function.client.WebClientResponseException",
+              SPRING),
+          Map.entry(
+              "org.springframework.web.client.RestClientResponseException",
+              new Accessors("getStatusCode.value", "getResponseHeaders.getFirst(name)")),
+          Map.entry(
+              "org.apache.hc.core5.http.HttpResponse",
+              new Accessors("getCode", "getFirstHeader(name).getValue")),
+          Map.entry(
+              "org.apache.hc.client5.http.HttpResponseException",
+              new Accessors("getStatusCode", "")),
+          Map.entry(
+              "org.apache.http.HttpResponse",
+              new Accessors("getStatusLine.getStatusCode", "getFirstHeader(name).getValue")),
+          Map.entry(
+              "org.apache.http.client.HttpResponseException", new Accessors("getStatusCode", "")),
+          Map.entry("okhttp3.Response", new Accessors("code", "header(name)")),
+          Map.entry("feign.Response", new Accessors("status", "headers.get(name)")),
+          Map.entry("feign.FeignException", new Accessors("status", "responseHeaders.get(name)")),
+          Map.entry("java.net.HttpRetryException", new Accessors("responseCode", "")));
+
+  /**
+   * {@code HttpURLConnection} reports a status only in the message of a plain {@code IOException}.
+   */
+  private static final Pattern URL_CONNECTION =
+      Pattern.compile("Server returned HTTP response code: (\\d{3}) ");
 
   private static final Classifier NOT_HTTP = outcome -> null;
   private static final Classifier JDK_RESPONSE = outcome -> Jdk.classify(outcome);
@@ -38,9 +77,9 @@ final class HttpResponses {
           if (type.getName().equals(JDK)) {
             return JDK_RESPONSE;
           }
-          String headers = SPRING.get(type.getName());
-          if (headers != null) {
-            return spring(type, headers);
+          Accessors accessors = TYPES.get(type.getName());
+          if (accessors != null) {
+            return reflective(type, accessors);
           }
           for (Class<?> implemented : type.getInterfaces()) {
             if (get(implemented) != NOT_HTTP) {
@@ -59,18 +98,58 @@ final class HttpResponses {
     return classifier == NOT_HTTP ? null : classifier.classify(outcome);
   }
 
-  private static Classifier spring(Class<?> type, String headersAccessor) {
+  /** Classifies an exception of {@code HttpURLConnection}; returns null for any other. */
+  static @Nullable Classification ofUrlConnection(IOException failure) {
+    String message = String.valueOf(failure.getMessage());
+    if (failure instanceof FileNotFoundException
+        && (message.startsWith("http://") || message.startsWith("https://"))) {
+      return Classification.ofHttp(404, null);
+    }
+    Matcher status = URL_CONNECTION.matcher(message);
+    return status.lookingAt()
+        ? Classification.ofHttp(Integer.parseInt(status.group(1)), null)
+        : null;
+  }
+
+  private static List<Method> resolve(Class<?> type, String chain) throws NoSuchMethodException {
+    List<Method> methods = new ArrayList<>();
+    for (String step : chain.isEmpty() ? new String[0] : chain.split("\\.", -1)) {
+      Class<?> owner = methods.isEmpty() ? type : methods.getLast().getReturnType();
+      methods.add(
+          step.endsWith("(name)")
+              ? owner.getMethod(
+                  step.replace("(name)", ""), owner == Map.class ? Object.class : String.class)
+              : owner.getMethod(step));
+    }
+    return methods;
+  }
+
+  private static @Nullable Object read(@Nullable Object response, List<Method> chain)
+      throws ReflectiveOperationException {
+    Object value = chain.isEmpty() ? null : response;
+    for (Method method : chain) {
+      if (value != null) {
+        value =
+            method.getParameterCount() == 0
+                ? method.invoke(value)
+                : method.invoke(value, RETRY_AFTER);
+      }
+    }
+    return value instanceof Collection<?> values ? values.stream().findFirst().orElse(null) : value;
+  }
+
+  private static Classifier reflective(Class<?> type, Accessors accessors) {
     try {
-      Method status = type.getMethod("getStatusCode");
-      Method value = status.getReturnType().getMethod("value");
-      Method headers = type.getMethod(headersAccessor);
-      Method first = headers.getReturnType().getMethod("getFirst", String.class);
+      List<Method> status = resolve(type, accessors.status());
+      List<Method> retryAfter = resolve(type, accessors.retryAfter());
       return response -> {
         try {
-          int code = (Integer) value.invoke(status.invoke(response));
-          Object all = code < 400 ? null : headers.invoke(response);
+          int code = read(response, status) instanceof Integer known ? known : 0;
+          if (code < 300 && response instanceof Throwable) {
+            return null; // The connection or the body has failed, so the cause decides.
+          }
           return Classification.ofHttp(
-              code, all == null ? null : (String) first.invoke(all, RETRY_AFTER));
+              code, code < 400 ? null : (String) read(response, retryAfter));
         } catch (ReflectiveOperationException unreadable) {
           return Classification.failure();
         }

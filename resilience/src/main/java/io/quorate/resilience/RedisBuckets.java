@@ -65,7 +65,8 @@ final class RedisBuckets {
       -- It is later than the latest possible time only if the clock was set back.
       local latest = now + burst * interval
       full = math.max(now, math.min(full, latest))
-      local permits = math.min(wanted, math.floor((latest - full) / interval + 0.001))
+      local available = math.floor((latest - full) / interval + 0.001)
+      local permits = math.min(wanted, available, math.max(needed, available - tonumber(ARGV[7])))
       if permits >= needed then
         store(full + permits * interval)
         return permits
@@ -130,17 +131,19 @@ final class RedisBuckets {
   /**
    * Takes at least {@code needed} and at most {@code wanted} permits, or none.
    *
+   * @param reserve permits beyond the needed ones must leave this many in the bucket
    * @param knownNanos how long the bucket needs to refill as far as this process has seen; used if
    *     its key is missing
    * @return if positive, the number of permits; otherwise there are too few, and it is the negated
    *     time until the bucket is full, in microseconds. Empty if Redis is unavailable
    */
-  OptionalLong take(String key, int needed, int wanted, long knownNanos) {
+  OptionalLong take(String key, int needed, int wanted, int reserve, long knownNanos) {
     Admission admission = admit();
     if (admission == Admission.REJECTED) {
       return OptionalLong.empty();
     }
     Throwable failure = null;
+    boolean isAbandoned = false;
     try {
       if (admission != Admission.REQUEST) {
         readMarker(admission == Admission.PROBE);
@@ -152,19 +155,25 @@ final class RedisBuckets {
               Integer.toString(needed),
               Integer.toString(wanted),
               Long.toString(knownNanos / 1_000),
-              Long.toString(lostMicros));
+              Long.toString(lostMicros),
+              Integer.toString(reserve));
       return OptionalLong.of(run(TAKE, name + ":" + key, arguments));
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      isAbandoned =
+          Thread.interrupted()
+              || Failures.chain(e).stream().anyMatch(InterruptedException.class::isInstance);
       failure = e;
       return OptionalLong.empty();
     } catch (Error e) {
       failure = e;
       throw e;
     } finally {
-      complete(admission, failure);
+      if (isAbandoned) {
+        abandon(admission);
+        Thread.currentThread().interrupt();
+      } else {
+        complete(admission, failure);
+      }
     }
   }
 
@@ -208,6 +217,21 @@ final class RedisBuckets {
       }
       nextMarkerNanos = now + PAUSE_NANOS;
       return Admission.REQUEST_WITH_MARKER;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Ends a request whose caller was interrupted, which says nothing about Redis. */
+  private void abandon(Admission admission) {
+    lock.lock();
+    try {
+      if (admission == Admission.PROBE) {
+        isProbing = false;
+      } else {
+        unanswered = Math.max(0, unanswered - 1);
+      }
+      completed.signalAll();
     } finally {
       lock.unlock();
     }

@@ -4,8 +4,12 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The sliding window of a resilience4j circuit breaker. All writes take one lock, so a success is
@@ -14,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class ResultWindow {
   /** The size of a shared window, which receives every success. */
   private static final int SHARED = 0;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Policy.class);
+  private static final int UNKNOWN_RUN = 50;
 
   private final CircuitBreaker breaker;
   private final CircuitBreakerConfig config;
@@ -25,6 +32,9 @@ final class ResultWindow {
 
   /** The consecutive successes in the low 32 bits; above them, how often a run has ended. */
   private final AtomicLong row = new AtomicLong();
+
+  private final AtomicInteger unknownSinceSuccess = new AtomicInteger();
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   private ResultWindow(CircuitBreaker breaker, int size) {
     this.breaker = breaker;
@@ -71,6 +81,21 @@ final class ResultWindow {
     return isRecorded ? failure : null;
   }
 
+  /**
+   * Returns whether an unknown exception is left out, and warns once if they may hide an outage.
+   */
+  boolean skipsUnknown(Throwable failure) {
+    if (size != SHARED
+        && unknownSinceSuccess.incrementAndGet() == UNKNOWN_RUN
+        && !hasWarned.getAndSet(true)) {
+      LOG.warn(
+          "resilience.exception.unknown policy={} type={}: add a classifier if it means an outage",
+          breaker.getName(),
+          Failures.unwrap(failure).getClass().getName());
+    }
+    return size != SHARED;
+  }
+
   /** An exception that no application can have listed. */
   private static final class Unlisted extends Throwable {
     private static final long serialVersionUID = 1;
@@ -103,6 +128,9 @@ final class ResultWindow {
   }
 
   void succeeded(long latencyNanos) {
+    if (unknownSinceSuccess.get() != 0) {
+      unknownSinceSuccess.set(0);
+    }
     long before = row.get();
     if (latencyNanos > slowNanos) {
       breaker.onSuccess(latencyNanos, NANOSECONDS);

@@ -69,4 +69,14 @@ record RetryList(Set<String> names) {
     }
     return false;
   }
+
+  /** Some clients report a 4xx status as an {@code IOException}, which that entry does not mean. */
+  RetryList forStatus(int httpStatus) {
+    return httpStatus / 100 != 4
+        ? this
+        : new RetryList(
+            names.stream()
+                .filter(name -> !name.equals("IOException") && !name.equals("java.io.IOException"))
+                .collect(Collectors.toSet()));
+  }
 }

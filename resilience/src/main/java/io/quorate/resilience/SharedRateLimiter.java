@@ -12,15 +12,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * A distributed rate limiter: all processes share one token bucket per key, stored in Redis.
  *
- * <p>A process fetches permits in batches and hands them out locally, so a busy key costs about one
- * round trip per {@link #LEASE} instead of one per request. A batch is valid for that long, which
+ * <p>A process fetches permits in batches and hands them out locally, so a busy key costs a few
+ * round trips per {@link #LEASE} instead of one per request. A batch is valid for that long, which
  * means that in any interval {@code T} a key gets at most {@code rate * (T + LEASE) + burst}
- * permits. Unused permits expire, and the next batch is smaller.
+ * permits.
  *
- * <p><b>Outages.</b> From the first failure on, a local {@link RateLimiter} decides instead, and
- * one request per {@link #PAUSE} probes Redis. A failure alone does not change any bucket. If Redis
- * comes back without its data, keys do not get a new burst: a bucket restarts with enough permits
- * for one request, or with fewer if this process has seen the key use them up.
+ * <p>Unused permits expire, because returning them late could exceed that bound. Batches therefore
+ * come only from the top quarter of the bucket, and traffic that a local limiter with three
+ * quarters of the burst admits entirely is never rejected. A key that is far over its limit is
+ * served in batches again.
+ *
+ * <p><b>Outages.</b> From the first failure on, a local {@link RateLimiter} decides instead, unless
+ * the bucket is known to be empty, and one request per {@link #PAUSE} probes Redis. A failure alone
+ * does not change any bucket. If Redis comes back without its data, keys do not get a new burst: a
+ * bucket restarts with enough permits for one request, or with fewer if this process has seen the
+ * key use them up.
  *
  * <p>Thread-safe. A call may block until the Redis client responds or times out.
  */
@@ -37,7 +43,7 @@ public final class SharedRateLimiter {
   private static final class Batch {
     final ReentrantLock lock = new ReentrantLock();
     int permits;
-    int size = 1;
+
     volatile long expiryNanos;
 
     /** When the bucket in Redis is full again, as far as this process has seen. */
@@ -48,10 +54,35 @@ public final class SharedRateLimiter {
 
     int backoffCost;
 
+    /** The permits requested in the current and the previous window of one lease. */
+    long demand;
+
+    long previousDemand;
+    long windowNanos;
+
+    /** The rejections since the last pause in them. */
+    long rejections;
+
+    long rejectedNanos;
+
+    void count(int cost, long now) {
+      if (now - windowNanos >= LEASE_NANOS) {
+        previousDemand = now - windowNanos < 2 * LEASE_NANOS ? demand : 0;
+        demand = 0;
+        windowNanos = now;
+      }
+      demand += cost;
+      if (now - rejectedNanos > 4 * LEASE_NANOS) {
+        rejections = 0;
+      }
+    }
+
     Batch(long nowNanos) {
       expiryNanos = nowNanos;
       fullNanos = nowNanos;
       backoffNanos = nowNanos;
+      windowNanos = nowNanos;
+      rejectedNanos = nowNanos;
     }
   }
 
@@ -152,7 +183,13 @@ public final class SharedRateLimiter {
   public RateLimitDecision decide(String key, int cost) {
     RateLimiter.requireCost(cost, burst);
     RateLimitDecision shared = redis.isBypassed() ? null : decideShared(key, cost);
-    return shared == null ? fallback.decideOnCredit(key, cost) : shared;
+    if (shared != null) {
+      return shared;
+    }
+    long untilRefilled = batches.get(key).fullNanos - ticker.nanos() - nanos(burst - cost);
+    return untilRefilled > 0
+        ? RateLimitDecision.rejected(untilRefilled)
+        : fallback.decideOnCredit(key, cost);
   }
 
   /** Returns null if Redis is unavailable. */
@@ -165,6 +202,7 @@ public final class SharedRateLimiter {
     }
     try {
       long now = ticker.nanos();
+      batch.count(cost, now);
       if (batch.permits >= cost && now - batch.expiryNanos < 0) {
         batch.permits -= cost;
         return RateLimitDecision.ALLOWED;
@@ -179,17 +217,16 @@ public final class SharedRateLimiter {
   }
 
   private @Nullable RateLimitDecision fetch(Batch batch, String key, int cost, long now) {
-    // A batch that ran out early was too small; one that expired with permits left was too large.
-    if (now - batch.expiryNanos < 0) {
-      batch.size = (int) Math.min(batchMax, 2L * Math.max(batch.size, cost));
-    } else {
-      batch.size = Math.max(1, batch.size - batch.permits / 2);
+    if (now - batch.expiryNanos >= 0) {
       batch.permits = 0;
     }
     int needed = cost - batch.permits;
-    int wanted = Math.max(needed, batch.size);
+    int size = Math.clamp(Math.max(batch.demand, batch.previousDemand) / 2, 1, batchMax);
+    int wanted = Math.max(needed, size);
+    boolean isSaturated = batch.rejections > 4L * burst;
     long refillNanos = Math.max(0, batch.fullNanos - now);
-    OptionalLong response = redis.take(key, needed, wanted, refillNanos);
+    OptionalLong response =
+        redis.take(key, needed, wanted, isSaturated ? 0 : burst - burst / 4, refillNanos);
     if (response.isEmpty()) {
       return null;
     }
@@ -200,14 +237,19 @@ public final class SharedRateLimiter {
     if (result <= 0) {
       long received = ticker.nanos();
       batch.fullNanos = received - result * 1_000;
-      backOff(batch, cost, now);
+      if (isSaturated) {
+        backOff(batch, size, cost, now);
+      } else {
+        batch.backoffNanos = now + Math.min(LEASE_NANOS, -result * 1_000 - nanos(burst - needed));
+        batch.backoffCost = cost;
+      }
       return reject(batch, cost, received);
     }
     batch.permits = (int) result - needed;
     batch.fullNanos = now + Math.min(nanos(burst), refillNanos + nanos(result));
-    if (result < wanted) {
+    if (isSaturated && result < wanted) {
       batch.fullNanos = now + nanos(burst);
-      backOff(batch, 1, now);
+      backOff(batch, size, 1, now);
     }
     return RateLimitDecision.ALLOWED;
   }
@@ -217,14 +259,16 @@ public final class SharedRateLimiter {
    * jitter: if processes always asked in the same order, the one after the longest gap would get
    * nearly all permits.
    */
-  private void backOff(Batch batch, int cost, long now) {
-    long delay = Math.min(nanos(batch.size), LEASE_NANOS);
+  private void backOff(Batch batch, int size, int cost, long now) {
+    long delay = Math.min(nanos(size), LEASE_NANOS);
     batch.backoffNanos = now + delay / 2 + ThreadLocalRandom.current().nextLong(delay + 1);
     batch.backoffCost = cost;
   }
 
   /** Permits left in the batch are not counted: they may have expired by the time of the retry. */
   private RateLimitDecision reject(Batch batch, int cost, long now) {
+    batch.rejections++;
+    batch.rejectedNanos = now;
     long untilRefilled = batch.fullNanos - now - nanos(burst - cost);
     return RateLimitDecision.rejected(
         Math.max(1, Math.max(untilRefilled, batch.backoffNanos - now)));

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.resilience.ConcurrencyLimit.Signal;
 import io.quorate.testkit.sim.SimWorld;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The adaptive concurrency limit, in virtual time. */
@@ -124,20 +126,66 @@ class AdaptiveLimitTest {
     assertThat(goodput(world, service, Duration.ofSeconds(60))).isGreaterThan(0.6);
   }
 
-  @Test
-  void the_limit_shrinks_while_the_service_rejects_calls() {
-    SimWorld world = new SimWorld(1);
-    AdaptiveLimit limit = limit();
-    for (int i = 0; i < 10_000; i++) {
-      world.advance(Duration.ofMillis(1));
-      boolean isRejected = i % 5 == 0;
-      limit.ended(
-          world.nanos(),
-          isRejected ? 100_000 : 10_000_000,
-          SECOND,
-          limit.current(),
-          isRejected ? Signal.REJECTION : Signal.RESPONSE);
+  /**
+   * Returns the ratios of calls that the gate and the service reject, in a minute after the first
+   * 10 s.
+   */
+  private static double[] rejected(long seed, int perSecond, double overQuota, int capacity) {
+    SimWorld world = new SimWorld(seed);
+    ConcurrencyGate gate = new ConcurrencyGate(4, 1_000, StateListener.NONE, world.nanos());
+    AtomicInteger busy = new AtomicInteger();
+    double[] ratios = new double[2];
+    for (int i = -10 * perSecond; i < 60 * perSecond; i++) {
+      world.advance(Duration.ofSeconds(1).dividedBy(perSecond));
+      int permit = gate.tryEnter(Importance.NORMAL, world.nanos());
+      boolean isRejected = world.random().chance(overQuota) || busy.get() >= capacity;
+      if (i >= 0 && (permit == ConcurrencyGate.REFUSED || isRejected)) {
+        ratios[permit == ConcurrencyGate.REFUSED ? 0 : 1] += 1.0 / (60 * perSecond);
+      }
+      if (permit != ConcurrencyGate.REFUSED) {
+        Duration latency = Duration.ofMillis(isRejected ? 5 : 300);
+        busy.addAndGet(isRejected ? 0 : 1);
+        world.after(
+            latency,
+            () -> {
+              busy.addAndGet(isRejected ? 0 : -1);
+              gate.leave(
+                  permit,
+                  world.nanos(),
+                  latency.toNanos(),
+                  10 * SECOND,
+                  isRejected ? Signal.REJECTION : Signal.RESPONSE);
+            });
+      }
     }
-    assertThat(limit.current()).isEqualTo(4);
+    return ratios;
+  }
+
+  @ParameterizedTest(name = "{0} calls a second, {1} over quota")
+  @CsvSource({
+    "200,0.08",
+    "200,0.12",
+    "200,0.2",
+    "200,0.5",
+    "200,0.9",
+    "50,0.3",
+    "1000,0.08",
+    "1000,0.2"
+  })
+  void rejections_that_do_not_fall_with_the_limit_stop_lowering_it(
+      int perSecond, double overQuota) {
+    for (long seed = 1; seed <= 20; seed++) {
+      assertThat(rejected(seed, perSecond, overQuota, 1_000)[0])
+          .as("seed %d", seed)
+          .isLessThan(0.05);
+    }
+  }
+
+  @ParameterizedTest(name = "capacity {0}")
+  @ValueSource(ints = {10, 30, 100})
+  void the_limit_shrinks_while_an_overloaded_service_rejects_calls(int capacity) {
+    double[] ratios = rejected(1, 1_000, 0, capacity);
+
+    assertThat(ratios[0]).as("rejected by the gate").isGreaterThan(3 * ratios[1]);
   }
 }

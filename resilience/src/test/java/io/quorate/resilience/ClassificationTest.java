@@ -25,6 +25,7 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -250,5 +251,42 @@ class ClassificationTest {
   @Test
   void an_enormous_retry_after_is_capped() {
     assertThat(Classification.ofHttp(503, "9".repeat(40)).delay()).contains(Duration.ofDays(365));
+  }
+
+  @Test
+  void unknown_exceptions_do_not_outweigh_failures_and_a_bad_request_is_not_retried() {
+    Policy unknown =
+        Policy.of(
+            "unknown",
+            PolicyConfig.parse("windowMin=2, failureRate=100%, openFirst=1h, openMax=1h"));
+    for (Exception each :
+        List.of(
+            new IOException(),
+            new ArithmeticException(),
+            new ArithmeticException(),
+            new IOException())) {
+      assertThatThrownBy(
+              () ->
+                  unknown.call(
+                      () -> {
+                        throw each;
+                      }))
+          .isSameAs(each);
+    }
+    assertThatThrownBy(() -> unknown.call(() -> "next")).isInstanceOf(CallRefusedException.class);
+
+    AtomicInteger sent = new AtomicInteger();
+    assertThatThrownBy(
+            () ->
+                Policy.of("bad", PolicyConfig.defaults())
+                    .idempotent()
+                    .call(
+                        () -> {
+                          sent.incrementAndGet();
+                          throw new IOException(
+                              "Server returned HTTP response code: 400 for URL: http://a/");
+                        }))
+        .isInstanceOf(IOException.class);
+    assertThat(sent).hasValue(1);
   }
 }

@@ -148,12 +148,33 @@ class RedisBucketsTest {
   void permits_left_in_a_batch_count_towards_the_next_request() {
     SharedRateLimiter fast = limiter(1_000, Duration.ofSeconds(1), 1_000_000);
     // Without this head start, the bucket would be full again between two requests.
-    assertThat(fast.tryAcquire("ann", 900_000)).isTrue();
+    assertThat(fast.tryAcquire("ann", 200_000)).isTrue();
     long before = Long.parseLong(client.get("codes:ann"));
     for (int i = 0; i < 100; i++) {
       assertThat(fast.tryAcquire("ann", 7)).isTrue();
     }
     long fetched = (Long.parseLong(client.get("codes:ann")) - before) / 1_000;
-    assertThat(fetched).isEqualTo(742); // Batches of 14, 28 and 14 times 50 cover the 700.
+    assertThat(fetched).isEqualTo(700); // 14 batches of 50
+  }
+
+  @Test
+  void an_interrupt_is_no_outage_and_the_fallback_respects_an_empty_bucket() {
+    RedisScript script =
+        (text, keys, arguments) -> {
+          if (keys.contains("codes:gone")) {
+            throw new InterruptedException();
+          }
+          return client.eval(text, keys, arguments);
+        };
+    limiter =
+        new SharedRateLimiter("codes", 1, DAY, BURST, script, RateLimiter.of(1, DAY, 1), now::get);
+
+    limiter.tryAcquire("gone");
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(granted("ann")).isEqualTo(BURST);
+
+    redis.kill();
+    assertThat(granted("bob")).isOne();
+    assertThat(granted("ann")).isZero();
   }
 }

@@ -1,0 +1,70 @@
+package io.quorate.resilience;
+
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes the exceptions of JDBC, Jedis and Lettuce, none of which has to be present. */
+final class StoreErrors {
+  private static final boolean HAS_SQL = ModuleLayer.boot().findModule("java.sql").isPresent();
+
+  /** Connection, resources, operator intervention, system, internal; read-only, lock timeout. */
+  private static final Pattern SQL_FAILURE = Pattern.compile("08|53|57|58|XX|25006|55P03");
+
+  /**
+   * Unsupported feature, cardinality, data, constraint, authorization, syntax or access, raised.
+   */
+  private static final Pattern SQL_CALLER_ERROR = Pattern.compile("0A|21|22|23|28|42|P0");
+
+  private static final Pattern REDIS_FAILURE =
+      Pattern.compile(
+          "(LOADING|BUSY|OOM|READONLY|MISCONF|CLUSTERDOWN|MASTERDOWN|TRYAGAIN|NOREPLICAS) |ERR max number of clients");
+  private static final Pattern LETTUCE_DISCONNECTED =
+      Pattern.compile("Currently not connected|Connection (is )?(closed|disconnected)");
+
+  private StoreErrors() {}
+
+  /**
+   * Returns {@code FAILURE}, {@code CALLER_ERROR}, or null for an exception that it does not know.
+   */
+  static Classification.@Nullable Kind kindOf(Throwable failure) {
+    String message = String.valueOf(failure.getMessage());
+    for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
+      switch (type.getName()) {
+        case "redis.clients.jedis.exceptions.JedisConnectionException",
+            "redis.clients.jedis.exceptions.JedisClusterOperationException",
+            "io.lettuce.core.RedisConnectionException" -> {
+          return Classification.Kind.FAILURE;
+        }
+        case "redis.clients.jedis.exceptions.JedisDataException",
+            "io.lettuce.core.RedisCommandExecutionException" -> {
+          return REDIS_FAILURE.matcher(message).lookingAt()
+              ? Classification.Kind.FAILURE
+              : Classification.Kind.CALLER_ERROR;
+        }
+        case "io.lettuce.core.RedisException" -> {
+          return LETTUCE_DISCONNECTED.matcher(message).lookingAt()
+              ? Classification.Kind.FAILURE
+              : null;
+        }
+        default -> {}
+      }
+    }
+    return HAS_SQL ? Sql.kindOf(failure) : null;
+  }
+
+  private static final class Sql {
+    static Classification.@Nullable Kind kindOf(Throwable failure) {
+      if (!(failure instanceof java.sql.SQLException sql)) {
+        return null;
+      }
+      String state = sql.getSQLState();
+      if (state == null
+          || state.length() < 2
+          || SQL_FAILURE.matcher(state).lookingAt()
+          || sql instanceof java.sql.SQLNonTransientConnectionException) {
+        return Classification.Kind.FAILURE;
+      }
+      return SQL_CALLER_ERROR.matcher(state).lookingAt() ? Classification.Kind.CALLER_ERROR : null;
+    }
+  }
+}
