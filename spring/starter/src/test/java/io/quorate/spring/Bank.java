@@ -73,7 +73,7 @@ class Bank {
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     public long number;
 
-    private String secret = "";
+    private String secret = "?";
     public OffsetDateTime at = OffsetDateTime.parse("2026-01-01T10:00:00+08:00");
 
     public int getCheck() {
@@ -117,7 +117,7 @@ class Bank {
       }
       Receipt receipt = new Receipt();
       receipt.number = 4711;
-      receipt.secret = charge.fault();
+      receipt.secret += charge.fault();
       return receipt;
     }
 

@@ -198,4 +198,10 @@ class BranchResponseTest {
         .hasMessage("swallowed");
     assertThat(charges()).isZero();
   }
+
+  @Test
+  void an_aspect_outside_the_barrier_can_retry() {
+    assertThat(attempt("/counter", "1", "retried").body()).contains("4711");
+    assertThat(charges()).as("the failed attempt").isZero();
+  }
 }

@@ -57,9 +57,6 @@ final class LocalShop implements AutoCloseable {
             .formatted(postgres.getPort(), name),
         "quorate.registry.etcd=" + etcd.endpoint(),
         "quorate.registry.host=127.0.0.1",
-        // Several JVMs start at once on this machine.
-        "quorate.registry.timeout=30s",
-        "quorate.registry.silence=30s",
         "quorate.console.enabled=" + name.equals("orders"));
   }
 

@@ -52,8 +52,19 @@ final class Service {
   }
 
   boolean hasLogged(String text) {
+    return readLog().contains(text);
+  }
+
+  /** On a busy machine, the first request to etcd can time out and be repeated. */
+  boolean hasWarned() {
+    return readLog()
+        .lines()
+        .anyMatch(line -> line.contains(" WARN ") && !line.contains("no response within"));
+  }
+
+  private String readLog() {
     try {
-      return Files.readString(log).contains(text);
+      return Files.readString(log);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

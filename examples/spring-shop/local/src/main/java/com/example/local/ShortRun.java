@@ -8,7 +8,7 @@ public final class ShortRun {
 
   public static void main(String[] args) throws Exception {
     try (LocalShop shop = new LocalShop(1, 0)) {
-      boolean hasWarned = shop.services.stream().anyMatch(service -> service.hasLogged(" WARN "));
+      boolean hasWarned = shop.services.stream().anyMatch(Service::hasWarned);
       System.out.println("started " + (hasWarned ? "with" : "without") + " warnings");
 
       String trace = Client.newTraceId();

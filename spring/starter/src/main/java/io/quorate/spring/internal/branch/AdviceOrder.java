@@ -85,8 +85,12 @@ final class AdviceOrder {
     return bean instanceof Advised proxy && proxy.indexOf(INNERMOST) >= 0;
   }
 
-  /** Has an exception thrown in place of the method, after all aspects have admitted the call. */
-  static void failInstead(MethodInvocation call, Exception failure) {
+  /**
+   * Begins an attempt. A failure is thrown in place of the method, once all aspects have admitted
+   * it.
+   */
+  static void begin(MethodInvocation call, @Nullable Exception failure) {
+    ((ProxyMethodInvocation) call).setUserAttribute(ENDING, null);
     ((ProxyMethodInvocation) call).setUserAttribute(INSTEAD, failure);
   }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.BeanFactory;
@@ -75,7 +76,10 @@ public final class BranchMethods
     if (bean instanceof Advised proxy
         && AdviceOrder.indexOfBarrier(proxy) >= 0
         && !AdviceOrder.isArranged(proxy)) {
-      participants.add(name);
+      participants.add(
+          ScopedProxyUtils.isScopedTarget(name)
+              ? ScopedProxyUtils.getOriginalBeanName(name)
+              : name);
       AdviceOrder.arrange(proxy, this);
     }
     return bean;

@@ -88,9 +88,7 @@ record BranchRunner(
 
   private static Optional<Object> proceed(
       BranchCall call, MethodInvocation invocation, TransactionStatus status) {
-    if (call.invalid != null) {
-      AdviceOrder.failInstead(invocation, call.invalid);
-    }
+    AdviceOrder.begin(invocation, call.invalid);
     Object value;
     try {
       value = invocation.proceed();

@@ -9,6 +9,7 @@ import org.springframework.context.MessageSourceResolvable;
 import org.springframework.core.MethodParameter;
 import org.springframework.http.converter.HttpMessageNotReadableException;
 import org.springframework.validation.BindException;
+import org.springframework.validation.Errors;
 import org.springframework.validation.FieldError;
 import org.springframework.web.bind.MissingServletRequestParameterException;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -95,7 +96,8 @@ final class InvalidArguments {
               return super.resolveArgument(parameter, model, from, binders);
             } catch (Exception unbound) {
               if (describe(unbound) == null
-                  && !parameter.hasParameterAnnotation(RequestBody.class)) {
+                  && !parameter.hasParameterAnnotation(RequestBody.class)
+                  && !Errors.class.isAssignableFrom(parameter.getParameterType())) {
                 throw unbound; // The resolver may be the one that authenticates.
               }
               return substitute(parameter.getParameterType(), thrown);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
@@ -224,7 +225,10 @@ public final class MvcBranches
         || exchange.call != null
         || exchange.isErrorPage
         || exchange.route() != BranchRoutes.Kind.BRANCH
-        || !AdviceOrder.isArranged(handler.getBean())) {
+        || !AdviceOrder.isArranged(
+            handler.getBean() instanceof ScopedObject scoped
+                ? scoped.getTargetObject()
+                : handler.getBean())) {
       return thrown;
     }
     String problem = InvalidArguments.describe(thrown);

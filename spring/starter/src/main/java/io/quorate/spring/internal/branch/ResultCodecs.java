@@ -65,7 +65,7 @@ final class ResultCodecs {
           ? null
           : restoringReadOnly(
               mapper,
-              own -> own.rebuild().annotationIntrospector(new Writable(own)).build(),
+              own -> own.rebuild().annotationIntrospector(new Writable3(own)).build(),
               Jackson3::codec);
     }
 
@@ -80,11 +80,11 @@ final class ResultCodecs {
           });
     }
 
-    private static final class Writable
+    private static final class Writable3
         extends tools.jackson.databind.introspect.AnnotationIntrospectorPair {
       private static final long serialVersionUID = 1;
 
-      Writable(tools.jackson.databind.ObjectMapper mapper) {
+      Writable3(tools.jackson.databind.ObjectMapper mapper) {
         super(mapper.deserializationConfig().getAnnotationIntrospector(), nopInstance());
       }
 
@@ -106,7 +106,7 @@ final class ResultCodecs {
           ? null
           : restoringReadOnly(
               mapper,
-              own -> own.copy().setAnnotationIntrospector(new Writable(own)),
+              own -> own.copy().setAnnotationIntrospector(new Writable2(own)),
               Jackson2::codec);
     }
 
@@ -122,11 +122,11 @@ final class ResultCodecs {
           });
     }
 
-    private static final class Writable
+    private static final class Writable2
         extends com.fasterxml.jackson.databind.introspect.AnnotationIntrospectorPair {
       private static final long serialVersionUID = 1;
 
-      Writable(com.fasterxml.jackson.databind.ObjectMapper mapper) {
+      Writable2(com.fasterxml.jackson.databind.ObjectMapper mapper) {
         super(mapper.getDeserializationConfig().getAnnotationIntrospector(), nopInstance());
       }
 

@@ -32,7 +32,7 @@ final class StoredResults {
   /**
    * A stored result that comes out differently when it is decoded and encoded again.
    *
-   * @param isLossy whether values are missing, and not only reordered, reformatted or computed anew
+   * @param isLossy whether values are lost, and not only reordered, reformatted or computed anew
    */
   record Drift(byte[] stored, byte[] reencoded, boolean isLossy) {}
 
@@ -71,17 +71,6 @@ final class StoredResults {
       return entity.getStatusCode().value();
     }
     return HAS_WEB && result instanceof ProblemDetail problem ? problem.getStatus() : 200;
-  }
-
-  /** Counts the values in a JSON tree, except those that a property has if it was never set. */
-  private static long countValues(@Nullable Object node) {
-    return switch (node) {
-      case null -> 0;
-      case Map<?, ?> object -> countValues(object.values());
-      case Collection<?> array -> array.stream().mapToLong(StoredResults::countValues).sum();
-      case Number number -> number.doubleValue() == 0 ? 0 : 1;
-      default -> node.equals(false) || node.equals("") ? 0 : 1;
-    };
   }
 
   /** The stored form of one return type. No bytes stand for {@code null}. */
@@ -141,13 +130,19 @@ final class StoredResults {
     }
 
     private @Nullable Drift compare(byte[] stored) {
-      byte[] again = codec.get().encode(codec.get().decode(stored));
+      Object decoded = codec.get().decode(stored);
+      byte[] again = codec.get().encode(decoded);
       if (json == null || Arrays.equals(stored, again)) {
         return null;
       }
       Codec<Object> trees = of(ResolvableType.forClass(Object.class)).codec.get();
       return new Drift(
-          stored, again, countValues(trees.decode(again)) < countValues(trees.decode(stored)));
+          stored,
+          again,
+          !JsonTrees.isPreserved(
+              trees.decode(stored),
+              trees.decode(again),
+              trees.decode(codec.get().encode(decoded))));
     }
 
     @Nullable Object empty() {

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.MethodBeforeAdvice;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.core.NativeDetector;
 import org.springframework.http.HttpMethod;
@@ -64,15 +65,18 @@ final class Redirects {
   static Object combineFactories(Object usual, Supplier<Object> twin) {
     return switching(
         (ClientHttpRequestFactory) usual,
-        () -> (ClientHttpRequestFactory) (ServiceCall.isSendingForStep() ? twin.get() : usual));
+        () -> (ClientHttpRequestFactory) (ServiceCall.isSendingForStep() ? twin.get() : usual),
+        twin);
   }
 
   /**
    * Returns a factory that asks {@code choice} for each request. Where possible it has the class of
-   * the usual one, because applications cast it to set timeouts.
+   * the usual one, because applications cast it to set timeouts, which the twin then gets too.
    */
   static ClientHttpRequestFactory switching(
-      ClientHttpRequestFactory usual, Supplier<ClientHttpRequestFactory> choice) {
+      ClientHttpRequestFactory usual,
+      Supplier<ClientHttpRequestFactory> choice,
+      @Nullable Supplier<Object> twin) {
     Class<?> type = ClassUtils.getUserClass(usual);
     int modifiers =
         type.getModifiers()
@@ -84,6 +88,13 @@ final class Redirects {
     ProxyFactory proxy = new ProxyFactory();
     proxy.setTarget(usual);
     proxy.setProxyTargetClass(true);
+    proxy.addAdvice(
+        (MethodBeforeAdvice)
+            (method, arguments, target) -> {
+              if (twin != null && method.getName().startsWith("set")) {
+                ReflectionUtils.invokeMethod(method, twin.get(), arguments);
+              }
+            });
     proxy.addAdvice(
         (MethodInterceptor)
             call ->

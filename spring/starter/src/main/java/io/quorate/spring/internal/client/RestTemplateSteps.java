@@ -43,8 +43,8 @@ final class RestTemplateSteps {
       template.setRequestFactory(
           Redirects.switching(
               usual,
-              () ->
-                  CurrentCall.get() == null || ServiceCall.isSendingForStep() ? usual : forSteps));
+              () -> CurrentCall.get() == null || ServiceCall.isSendingForStep() ? usual : forSteps,
+              null));
       template
           .getClientHttpRequestInitializers()
           .add(request -> request.getAttributes().put(URL, request.getURI()));

@@ -132,10 +132,14 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
       return verdict;
     }
     RuntimeException thrown = usual.get();
-    thrown.initCause(
-        verdict instanceof Refusal refusal
-            ? new VerdictException(new Verdict.No(refusal.reason()), null)
-            : verdict);
+    // Counted as an attempt, because repeating the step would repeat its earlier changes too.
+    boolean isUnclear =
+        status == 409 && VerdictException.toVerdict(verdict) instanceof Verdict.Unknown;
+    if (verdict instanceof Refusal refusal) {
+      thrown.initCause(new VerdictException(new Verdict.No(refusal.reason()), null));
+    } else if (!isUnclear) {
+      thrown.initCause(verdict);
+    }
     return thrown;
   }
 
