@@ -119,8 +119,9 @@ final class WaitQueue {
   }
 
   private static boolean isDenial(@Nullable Throwable failed) {
-    return failed != null
-        && Status.fromThrowable(failed).getCode() == Status.Code.PERMISSION_DENIED;
+    Status status = failed == null ? Status.OK : Status.fromThrowable(failed);
+    return status.getCode() == Status.Code.PERMISSION_DENIED
+        || "etcdserver: user name is empty".equals(status.getDescription());
   }
 
   boolean isOver() {

@@ -149,6 +149,8 @@ abstract class Attempt extends CallWatch.Watched {
           && failure != null
           && settings.breaker().window().skipsUnknown(failure)) {
         uncount();
+        // One more probe, so that business exceptions cannot keep a half-open breaker narrow.
+        settings.breaker().cancel(entered);
       } else {
         count(now, settings.breaker().window().toRecord(found, result, failure));
       }

@@ -13,6 +13,7 @@ import java.time.Duration;
 final class QuotaDetector {
   private static final long PERIOD = Duration.ofSeconds(1).toNanos();
   private static final int CALLS_MIN = 30;
+  private static final int QUIET_PERIODS = 60;
 
   /** Below the ratio that starts shedding, which short windows also reach by chance. */
   private static final double PERSISTENT_RATIO = 0.05;
@@ -27,6 +28,7 @@ final class QuotaDetector {
   private int periods;
 
   private int backoff;
+  private int quiet;
   private double baseline;
 
   /** Returns whether rejections currently say nothing about the load. */
@@ -37,7 +39,8 @@ final class QuotaDetector {
   /** Records a call, and returns whether the limit should be lifted now. */
   boolean observe(long now, long latencyNanos, ConcurrencyLimit.Signal signal, boolean isShedding) {
     period.add(now, latencyNanos, 0, 0, signal);
-    if (period.calls() < CALLS_MIN || period.span() < Math.max(PERIOD, 2 * period.latency())) {
+    if (period.calls() < CALLS_MIN
+        || period.span() < Math.max(PERIOD, (long) (2 * period.latency()))) {
       return false;
     }
     double calls = previous.calls() + period.calls();
@@ -65,8 +68,11 @@ final class QuotaDetector {
     double noise =
         3 * Math.sqrt(baseline * (1 - baseline) / Math.min(previous.calls(), 2 * CALLS_MIN));
     boolean hasRisen = ratio > baseline + noise + 2 * PERSISTENT_RATIO * (1 - baseline);
-    baseline += (ratio - baseline) / 4;
-    if (hasRisen || baseline < PERSISTENT_RATIO / 4) {
+    // A tenant that sends in bursts must not have to be recognized anew each time.
+    quiet = ratio < baseline / 2 ? quiet + 1 : 0;
+    baseline += quiet > 0 ? 0 : (ratio - baseline) / (ratio > baseline ? 2 : 8);
+    if (hasRisen || quiet > QUIET_PERIODS) {
+      quiet = 0;
       backoff = hasRisen && periods == 2 ? BACKOFF_PERIODS : 0;
       baseline = 0;
       periods = 0;

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RedisBuckets {
   static final int UNANSWERED_MAX = 8;
+  private static final int ABANDONED_MAX = 3;
 
   private static final long PAUSE_NANOS = SharedRateLimiter.PAUSE.toNanos();
   private static final Logger LOG = LoggerFactory.getLogger(SharedRateLimiter.class);
@@ -96,6 +97,9 @@ final class RedisBuckets {
   /** The number of requests that were sent after the latest response; guarded by the lock. */
   private int unanswered;
 
+  /** The requests given up after a long wait since the latest response; guarded by the lock. */
+  private int abandoned;
+
   /** When the marker is read next; guarded by the lock. */
   private long nextMarkerNanos;
 
@@ -144,6 +148,7 @@ final class RedisBuckets {
     }
     Throwable failure = null;
     boolean isAbandoned = false;
+    long sentNanos = ticker.nanos();
     try {
       if (admission != Admission.REQUEST) {
         readMarker(admission == Admission.PROBE);
@@ -168,11 +173,11 @@ final class RedisBuckets {
       failure = e;
       throw e;
     } finally {
-      if (isAbandoned) {
-        abandon(admission);
-        Thread.currentThread().interrupt();
-      } else {
+      if (!isAbandoned || !abandon(admission, ticker.nanos() - sentNanos)) {
         complete(admission, failure);
+      }
+      if (isAbandoned) {
+        Thread.currentThread().interrupt();
       }
     }
   }
@@ -222,16 +227,23 @@ final class RedisBuckets {
     }
   }
 
-  /** Ends a request whose caller was interrupted, which says nothing about Redis. */
-  private void abandon(Admission admission) {
+  /**
+   * Ends a request whose caller was interrupted. Returns false if it is a failure after all,
+   * because several callers in a row have given up on a silent Redis before their client's timeout.
+   */
+  private boolean abandon(Admission admission, long waitedNanos) {
     lock.lock();
     try {
+      if (waitedNanos >= SharedRateLimiter.LEASE.toNanos() && ++abandoned >= ABANDONED_MAX) {
+        return false;
+      }
       if (admission == Admission.PROBE) {
         isProbing = false;
       } else {
         unanswered = Math.max(0, unanswered - 1);
       }
       completed.signalAll();
+      return true;
     } finally {
       lock.unlock();
     }
@@ -251,6 +263,7 @@ final class RedisBuckets {
         isProbing = false;
       }
       unanswered = 0;
+      abandoned = failure == null ? 0 : abandoned;
       completed.signalAll();
     } finally {
       lock.unlock();

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unused permits expire, because returning them late could exceed that bound. Batches therefore
  * come only from the top quarter of the bucket, and traffic that a local limiter with three
- * quarters of the burst admits entirely is never rejected. A key that is far over its limit is
- * served in batches again.
+ * quarters of the burst admits entirely is never rejected. A key that is far over its limit, or too
+ * busy for a round trip per request, is served in batches again.
  *
  * <p><b>Outages.</b> From the first failure on, a local {@link RateLimiter} decides instead, unless
  * the bucket is known to be empty, and one request per {@link #PAUSE} probes Redis. A failure alone
@@ -65,10 +65,27 @@ public final class SharedRateLimiter {
 
     long rejectedNanos;
 
+    /** The round trips of the current window, and their total time. */
+    int fetches;
+
+    long fetchNanos;
+
+    /** Until this time, requests arrive too fast to have a round trip each. */
+    long hurriedNanos;
+
+    void fetched(long sent, long received) {
+      fetchNanos += received - sent;
+      if (++fetches > 1 && fetchNanos > LEASE_NANOS / 2) {
+        hurriedNanos = received + PAUSE.toNanos();
+      }
+    }
+
     void count(int cost, long now) {
       if (now - windowNanos >= LEASE_NANOS) {
         previousDemand = now - windowNanos < 2 * LEASE_NANOS ? demand : 0;
         demand = 0;
+        fetches = 0;
+        fetchNanos = 0;
         windowNanos = now;
       }
       demand += cost;
@@ -83,6 +100,7 @@ public final class SharedRateLimiter {
       backoffNanos = nowNanos;
       windowNanos = nowNanos;
       rejectedNanos = nowNanos;
+      hurriedNanos = nowNanos;
     }
   }
 
@@ -223,19 +241,20 @@ public final class SharedRateLimiter {
     int needed = cost - batch.permits;
     int size = Math.clamp(Math.max(batch.demand, batch.previousDemand) / 2, 1, batchMax);
     int wanted = Math.max(needed, size);
-    boolean isSaturated = batch.rejections > 4L * burst;
+    boolean isSaturated = batch.rejections > 4L * burst || now - batch.hurriedNanos < 0;
     long refillNanos = Math.max(0, batch.fullNanos - now);
     OptionalLong response =
         redis.take(key, needed, wanted, isSaturated ? 0 : burst - burst / 4, refillNanos);
     if (response.isEmpty()) {
       return null;
     }
+    long received = ticker.nanos();
+    batch.fetched(now, received);
     long result = response.getAsLong();
     if (result > 0 || batch.permits == 0) {
       batch.expiryNanos = now + LEASE_NANOS;
     }
     if (result <= 0) {
-      long received = ticker.nanos();
       batch.fullNanos = received - result * 1_000;
       if (isSaturated) {
         backOff(batch, size, cost, now);

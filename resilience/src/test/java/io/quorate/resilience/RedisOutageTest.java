@@ -141,4 +141,23 @@ class RedisOutageTest {
     assertThat(limiter.tryAcquire("ann")).isTrue();
     assertThat(Thread.interrupted()).isTrue();
   }
+
+  @Test
+  void callers_that_keep_giving_up_on_a_silent_redis_make_an_outage() {
+    RedisScript silent =
+        (script, keys, arguments) -> {
+          blocked.incrementAndGet();
+          now.addAndGet(Duration.ofMillis(100).toNanos());
+          throw new InterruptedException();
+        };
+    limiter =
+        new SharedRateLimiter("api", 1, HOUR, 100, silent, RateLimiter.of(1, HOUR, 100), now::get);
+
+    for (int i = 0; i < 10; i++) {
+      limiter.tryAcquire("ann");
+      Thread.interrupted();
+    }
+
+    assertThat(blocked).hasValue(3);
+  }
 }

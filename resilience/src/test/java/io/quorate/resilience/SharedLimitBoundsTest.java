@@ -8,6 +8,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,14 +47,7 @@ class SharedLimitBoundsTest {
       Traffic traffic, int processes, int rate, @TempDir Path directory) throws Exception {
     try (RedisServer redis = new RedisServer(directory);
         RedisClient client = redis.client()) {
-      RedisScript script =
-          (text, keys, arguments) ->
-              client.eval(
-                  text.replace("redis.call('TIME')", "{1, ARGV[#ARGV]}")
-                      .replace(", 'PX', millis", ""),
-                  keys,
-                  Stream.concat(arguments.stream(), Stream.of(Long.toString(now.get() / 1_000)))
-                      .toList());
+      RedisScript script = script(client, 0);
       int burst = rate / 2;
       var shared =
           Stream.generate(
@@ -87,6 +81,41 @@ class SharedLimitBoundsTest {
       System.out.printf(
           "%s %d %d: %d more rejections%n", traffic, processes, rate, extraRejections);
       assertThat(extraRejections).isLessThanOrEqualTo(REQUESTS / 100);
+    }
+  }
+
+  private RedisScript script(RedisClient client, long roundTripNanos) {
+    return (text, keys, arguments) ->
+        client.eval(
+            text.replace("redis.call('TIME')", "{1, ARGV[#ARGV]}").replace(", 'PX', millis", ""),
+            keys,
+            Stream.concat(
+                    arguments.stream(),
+                    Stream.of(Long.toString(now.addAndGet(roundTripNanos) / 1_000)))
+                .toList());
+  }
+
+  @Test
+  void a_distant_redis_rejects_the_excess_instead_of_delaying_it(@TempDir Path directory)
+      throws Exception {
+    try (RedisServer redis = new RedisServer(directory);
+        RedisClient client = redis.client()) {
+      var limiter =
+          new SharedRateLimiter(
+              "api",
+              1_000,
+              SECOND,
+              500,
+              script(client, 2_000_000),
+              RateLimiter.of(1, Duration.ofDays(1), 1),
+              now::get);
+      int allowed = 0;
+      for (long i = 0; i < 12_000; i++) {
+        now.accumulateAndGet(i * 500_000, Math::max);
+        allowed += limiter.tryAcquire("tenant") ? 1 : 0;
+      }
+
+      assertThat(allowed).isBetween(6_000, 6_600);
     }
   }
 

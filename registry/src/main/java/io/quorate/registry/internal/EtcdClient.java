@@ -16,6 +16,7 @@ import io.quorate.etcd.api.AuthenticateRequest;
 import io.quorate.etcd.api.AuthenticateResponse;
 import io.quorate.etcd.api.KVGrpc;
 import io.quorate.etcd.api.RangeRequest;
+import io.quorate.etcd.api.RangeResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ public final class EtcdClient {
   private final Revisions revisions = new Revisions();
   private long interruptions;
   private final Set<ClientCall<?, ?>> inFlight = new HashSet<>();
-  private final Set<CompletableFuture<?>> waiting = new HashSet<>();
+  private final Set<Request<?, ?>> waiting = new HashSet<>();
   private boolean isClosed;
 
   /**
@@ -247,12 +248,15 @@ public final class EtcdClient {
     return call(
             KVGrpc.getRangeMethod(),
             RangeRequest.newBuilder().setKey(key).setCountOnly(true).build())
-        .handle(
-            (found, failed) ->
-                failed != null && Failover.isMemberFault(Status.fromThrowable(failed))
-                    ? CompletableFuture.<R>failedFuture(failed)
-                    : call(method, request))
-        .thenCompose(written -> written);
+        .exceptionally(
+            failed -> {
+              if (Failover.isMemberFault(Status.fromThrowable(failed))) {
+                throw new CompletionException(failed);
+              }
+              return RangeResponse
+                  .getDefaultInstance(); // The user may only have the right to write.
+            })
+        .thenCompose(found -> call(method, request));
   }
 
   /**
@@ -340,11 +344,11 @@ public final class EtcdClient {
       } else if (mayRetry
           && mayRecover
           && loop.nanos() - startNanos < timeout.toNanos() * members.size()) {
-        waiting.add(result);
+        waiting.add(this);
         loop.after(
             ELECTION_POLL,
             () -> {
-              waiting.remove(result);
+              waiting.remove(this);
               attempt();
             });
       } else {
@@ -411,8 +415,9 @@ public final class EtcdClient {
     isClosed = true;
     List.copyOf(inFlight).forEach(call -> call.cancel("closed", null));
     waiting.forEach(
-        result ->
-            result.completeExceptionally(Status.CANCELLED.withDescription("closed").asException()));
+        request ->
+            request.result.completeExceptionally(
+                Status.CANCELLED.withDescription("closed").asException()));
   }
 
   private void leave(Member member, Status status) {

@@ -5,12 +5,37 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.core.time.Timers;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A call that ends with its first response, or after a timeout. Its future completes on the loop.
  */
 final class SingleResponse<R> extends ClientCall.Listener<R> {
+  /** etcd's errors that callers tell apart by their code. */
+  private static final Map<String, Status> CODES =
+      Map.of(
+          "invalid auth token",
+          Status.UNAUTHENTICATED,
+          "revision of auth store is old",
+          Status.INVALID_ARGUMENT,
+          "user name is empty",
+          Status.INVALID_ARGUMENT,
+          "request is too large",
+          Status.INVALID_ARGUMENT,
+          "too many operations in txn request",
+          Status.INVALID_ARGUMENT,
+          "permission denied",
+          Status.PERMISSION_DENIED,
+          "requested lease not found",
+          Status.NOT_FOUND,
+          "mvcc: required revision has been compacted",
+          Status.OUT_OF_RANGE,
+          "mvcc: required revision is a future revision",
+          Status.OUT_OF_RANGE,
+          "mvcc: database space exceeded",
+          Status.RESOURCE_EXHAUSTED);
+
   private final CompletableFuture<R> response = new CompletableFuture<>();
   private final EventLoop loop;
 
@@ -62,9 +87,20 @@ final class SingleResponse<R> extends ClientCall.Listener<R> {
         () -> {
           if (!response.isDone()) {
             response.completeExceptionally(
-                (status.isOk() ? Status.INTERNAL.withDescription("no response") : status)
+                (status.isOk()
+                        ? Status.INTERNAL.withDescription("no response")
+                        : restoreCode(status))
                     .asRuntimeException(trailers));
           }
         });
+  }
+
+  /** grpc-proxy passes on only the text of an error. */
+  private static Status restoreCode(Status status) {
+    Status known =
+        status.getCode() == Status.Code.UNKNOWN
+            ? CODES.get(String.valueOf(status.getDescription()).replace("etcdserver: ", ""))
+            : null;
+    return known == null ? status : known.withDescription(status.getDescription());
   }
 }
