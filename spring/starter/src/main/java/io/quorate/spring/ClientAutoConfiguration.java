@@ -10,6 +10,7 @@ import io.quorate.spring.internal.client.ServiceInterceptor;
 import io.quorate.spring.internal.client.WebClientSteps;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -51,7 +52,8 @@ public final class ClientAutoConfiguration {
   }
 
   @Bean
-  static ClientBeans quorateClientBeans(BeanFactory beans, Environment environment) {
+  static ClientBeans quorateClientBeans(
+      ConfigurableListableBeanFactory beans, Environment environment) {
     return new ClientBeans(beans, environment);
   }
 

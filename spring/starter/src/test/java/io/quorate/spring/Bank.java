@@ -125,6 +125,11 @@ class Bank {
     public Receipt book(@Valid Charge charge) throws NoFunds {
       return write(charge);
     }
+
+    @Branch(Phase.TRY)
+    public ResponseEntity<Void> decline() {
+      return ResponseEntity.status(402).build();
+    }
   }
 
   @RestController

@@ -196,6 +196,8 @@ class BranchResponseTest {
                     Phase.TRY,
                     () -> ledger.book(new Bank.Charge(id, 1, "swallowed"))))
         .hasMessage("swallowed");
+    assertThatThrownBy(() -> tester.callAsStep(id, "charge", Phase.TRY, ledger::decline))
+        .hasMessageContaining("rolled back");
     assertThat(charges()).isZero();
   }
 

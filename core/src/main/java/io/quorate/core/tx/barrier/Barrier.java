@@ -486,7 +486,8 @@ public final class Barrier {
   private static void warnOfSharedId(BranchRef ref, BranchRow row) {
     if (row.startedMicros() != BranchRows.micros(ref.startedAt())) {
       LOG.warn(
-          "id used by two transactions key={} started={} first={}: this call gets the result of the first; give each application its own id namespace",
+          "id used by two transactions key={} started={} first={}: this call gets the result of the"
+              + " first; give each application its own id namespace",
           ref.key(),
           ref.startedAt(),
           Instant.EPOCH.plus(row.startedMicros(), ChronoUnit.MICROS));

@@ -254,6 +254,7 @@ final class ShapeFinder {
     } else if (type == Object.class || type.isInterface()) {
       return "use a sealed interface of records";
     }
-    return "use a record, or a codec of your own: Codec.of(name, encode, decode), or JacksonCodecs.of(mapper, type) for a POJO";
+    return "use a record, or a codec of your own: Codec.of(name, encode, decode), or"
+        + " JacksonCodecs.of(mapper, type) for a POJO";
   }
 }

@@ -32,8 +32,9 @@ public record LogPool(DataSource dataSource, Runnable onClose) implements AutoCl
     if (size > 0
         && !(pool instanceof AbstractDriverBasedDataSource || pool instanceof EmbeddedDatabase)) {
       LOG.warn(
-          "log shares a pool dataSource={}: requests that hold all of its connections can block the log;"
-              + " give the log its own with @LogDataSource, and set quorate.log.pool-size to 0",
+          "log shares a pool dataSource={}: requests that hold all of its connections can block the"
+              + " log; give the log its own with @LogDataSource, and set quorate.log.pool-size to"
+              + " 0",
           pool.getClass().getName());
     }
     return new LogPool(application, () -> {});

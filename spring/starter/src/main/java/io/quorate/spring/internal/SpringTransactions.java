@@ -116,7 +116,8 @@ public final class SpringTransactions implements BeanPostProcessor, PriorityOrde
       return false;
     }
     throw new IllegalStateException(
-        "the current transaction may have ended already (expected: a transaction manager that is a bean, or a call before the commit)");
+        "the current transaction may have ended already (expected: a transaction manager that is a"
+            + " bean, or a call before the commit)");
   }
 
   /** Returns the connection of an open transaction on one of the data sources. Do not close it. */

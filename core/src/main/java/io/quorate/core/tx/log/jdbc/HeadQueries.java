@@ -50,7 +50,8 @@ final class HeadQueries {
     ended =
         "select tx from "
             + names.head()
-            + " where shard = ? and status = 2 and changed < ? order by changed fetch first ? rows only for update";
+            + " where shard = ? and status = 2 and changed < ? order by changed fetch first ? rows"
+            + " only for update";
     lastSequences =
         "select (select seq from "
             + names.head()

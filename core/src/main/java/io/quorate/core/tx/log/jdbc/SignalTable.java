@@ -143,7 +143,8 @@ final class SignalTable implements SignalStore {
     String find =
         "select tx, slot from "
             + table
-            + " where shard = ? and pending = true and due <= ? order by due fetch first ? rows only";
+            + " where shard = ? and pending = true and due <= ? order by due fetch first ? rows"
+            + " only";
     List<Key> due =
         database.autocommit(
             "signals",

@@ -125,7 +125,8 @@ final class BranchExchange {
       overrule(
           response,
           500,
-          "the stored result cannot be restored (expected: a type whose properties Jackson can all set)");
+          "the stored result cannot be restored (expected: a type whose properties Jackson can all"
+              + " set)");
     }
   }
 

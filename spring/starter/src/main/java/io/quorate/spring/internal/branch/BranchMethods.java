@@ -7,10 +7,10 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
-import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.BeanFactory;
@@ -29,7 +29,7 @@ import org.springframework.util.function.SingletonSupplier;
 public final class BranchMethods
     implements SmartInstantiationAwareBeanPostProcessor, SmartInitializingSingleton {
   private final Map<MethodClassKey, BranchMethod> methods = new ConcurrentHashMap<>();
-  private final Set<String> participants = ConcurrentHashMap.newKeySet();
+
   private final Set<Class<?>> inspected = ConcurrentHashMap.newKeySet();
   private final ObjectProvider<BranchRunners> runners;
 
@@ -56,9 +56,9 @@ public final class BranchMethods
     return advisor;
   }
 
-  /** Returns whether the bean with this name has a {@link Branch} method. */
-  boolean isParticipant(String beanName) {
-    return participants.contains(beanName);
+  static boolean isParticipant(Class<?> type) {
+    return Stream.of(declaredMethods(type))
+        .anyMatch(method -> AnnotatedElementUtils.hasAnnotation(method, Branch.class));
   }
 
   /** A bean in a circular reference gets its proxy here instead of after its initialization. */
@@ -76,10 +76,7 @@ public final class BranchMethods
     if (bean instanceof Advised proxy
         && AdviceOrder.indexOfBarrier(proxy) >= 0
         && !AdviceOrder.isArranged(proxy)) {
-      participants.add(
-          ScopedProxyUtils.isScopedTarget(name)
-              ? ScopedProxyUtils.getOriginalBeanName(name)
-              : name);
+
       AdviceOrder.arrange(proxy, this);
     }
     return bean;

@@ -5,6 +5,7 @@ import io.quorate.spring.Branch;
 import io.quorate.spring.internal.SingleUse;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -13,10 +14,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.ResolvableType;
 import org.springframework.http.server.RequestPath;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerExecutionChain;
@@ -107,20 +110,43 @@ final class BranchRoutes {
     Set<String> seen = new HashSet<>();
     Deque<String> open = new ArrayDeque<>(List.of(beans.getBeanNamesForType(controller)));
     while (!open.isEmpty()) {
-      Stream.of(beans.getDependenciesForBean(open.pop())).filter(seen::add).forEach(open::push);
+      dependencies(open.pop()).stream().filter(seen::add).forEach(open::push);
     }
-    // Spring records no dependency for what is injected lazily or through a provider.
-    ReflectionUtils.doWithFields(
-        controller,
-        field -> {
-          ResolvableType type = ResolvableType.forField(field, controller);
-          Class<?> injected =
-              (ObjectFactory.class.isAssignableFrom(field.getType()) ? type.getGeneric(0) : type)
-                  .toClass();
-          if (!injected.getName().startsWith("java.")) {
-            seen.addAll(List.of(beans.getBeanNamesForType(injected)));
-          }
-        });
-    return seen.stream().anyMatch(methods::isParticipant);
+    return seen.stream().map(this::typeOf).anyMatch(BranchMethods::isParticipant);
+  }
+
+  /**
+   * Spring records no dependency for what is injected lazily or through a provider, but a field
+   * shows it.
+   */
+  private List<String> dependencies(String bean) {
+    List<String> names = new ArrayList<>(List.of(beans.getDependenciesForBean(bean)));
+    try {
+      ReflectionUtils.doWithFields(
+          typeOf(bean),
+          field -> {
+            ResolvableType type = ResolvableType.forField(field);
+            Class<?> injected =
+                (ObjectFactory.class.isAssignableFrom(field.getType()) ? type.getGeneric(0) : type)
+                    .toClass();
+            if (!isFramework(injected)) {
+              names.addAll(List.of(beans.getBeanNamesForType(injected, true, false)));
+            }
+          });
+      return names;
+    } catch (IllegalStateException | TypeNotPresentException namesAbsentClass) {
+      return names;
+    }
+  }
+
+  private Class<?> typeOf(String bean) {
+    Class<?> type =
+        beans.containsBean(bean) ? AutoProxyUtils.determineTargetClass(beans, bean) : null;
+    return type == null || isFramework(type) ? Object.class : ClassUtils.getUserClass(type);
+  }
+
+  private static boolean isFramework(Class<?> type) {
+    return Stream.of("java.", "javax.", "jakarta.", "org.springframework.")
+        .anyMatch(type.getName()::startsWith);
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.spring.internal.branch;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.CurrentCall;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
@@ -62,6 +63,9 @@ record BranchRunner(
           rollback.outcome instanceof Refusal own ? own : StoredResults.refusal(rollback.outcome);
       if (refusal == null && rollback.outcome instanceof Throwable failure) {
         throw failure;
+      } else if (refusal == null && CurrentCall.get() != null) {
+        throw new IllegalStateException(
+            method.name() + ": rolled back with " + rollback.outcome, rollback);
       } else if (refusal == null) {
         return rollback.outcome;
       }

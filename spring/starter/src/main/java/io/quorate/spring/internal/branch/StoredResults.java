@@ -126,7 +126,8 @@ final class StoredResults {
     }
 
     @Nullable Drift drift(byte[] stored) {
-      return stored.length == 0 ? null : compare(stored);
+      // A declared HttpEntity is stored whole, so its bytes are not those of the body.
+      return stored.length == 0 || type.getName().endsWith(".HttpEntity") ? null : compare(stored);
     }
 
     private @Nullable Drift compare(byte[] stored) {

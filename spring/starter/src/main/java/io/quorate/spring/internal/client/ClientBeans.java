@@ -6,8 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.env.Environment;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.util.ClassUtils;
@@ -32,11 +35,15 @@ public final class ClientBeans implements BeanPostProcessor {
   public static final String CONNECTOR_BUILDER =
       "org.springframework.boot.http.client.reactive.ClientHttpConnectorBuilder";
 
+  private static final Logger LOG = LoggerFactory.getLogger(ClientBeans.class);
   private static final ClassLoader LOADER = ClientBeans.class.getClassLoader();
 
   private final Map<Class<?>, UnaryOperator<Object>> adapters = new LinkedHashMap<>();
 
-  public ClientBeans(BeanFactory beans, Environment environment) {
+  private final ConfigurableListableBeanFactory beans;
+
+  public ClientBeans(ConfigurableListableBeanFactory beans, Environment environment) {
+    this.beans = beans;
     if (ClientKind.REST_CLIENT.isEnabled(environment)
         || ClientKind.REST_TEMPLATE.isEnabled(environment)) {
       register(
@@ -77,7 +84,20 @@ public final class ClientBeans implements BeanPostProcessor {
   public Object postProcessAfterInitialization(Object bean, String name) {
     for (var adapter : adapters.entrySet()) {
       if (adapter.getKey().isInstance(bean)) {
-        return adapter.getValue().apply(bean);
+        Object adapted = adapter.getValue().apply(bean);
+        if (!Proxy.isProxyClass(adapted.getClass())
+            || !beans.containsBeanDefinition(name)
+            || beans
+                .getMergedBeanDefinition(name)
+                .getResolvableType()
+                .toClass()
+                .isInstance(adapted)) {
+          return adapted;
+        }
+        LOG.warn(
+            "steps may follow redirects bean={}: declare it as {}",
+            name,
+            adapter.getKey().getSimpleName());
       }
     }
     return bean;

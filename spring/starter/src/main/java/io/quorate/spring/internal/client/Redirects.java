@@ -117,7 +117,10 @@ final class Redirects {
   }
 
   private static Method find(Class<?> type, String name) {
-    return ClassUtils.getMethod(type, name, (Class<?>[]) null);
+    return Stream.of(type.getMethods())
+        .filter(method -> method.getName().equals(name))
+        .findFirst()
+        .orElseThrow();
   }
 
   static Object invoke(Method method, @Nullable Object target, Object... arguments) {

@@ -1,9 +1,9 @@
 package io.quorate.spring.internal.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.tx.CurrentCall;
+import io.quorate.core.tx.remote.TxHeaders;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;
@@ -16,21 +16,21 @@ import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.InterceptingClientHttpRequestFactory;
-import org.springframework.web.client.HttpClientErrorException;
-import org.springframework.web.client.HttpServerErrorException;
+import org.springframework.web.client.ResponseErrorHandler;
+import org.springframework.web.client.RestClientResponseException;
 
 /**
  * Applies {@link StepRequest} to the requests that a step sends with {@code RestTemplate}. It wraps
  * the request factory, because an interceptor would make Spring buffer all bodies outside steps
  * too.
  */
+@SuppressWarnings({"deprecation", "removal"}) // Applications still use it.
 final class RestTemplateSteps {
   /** The attribute with the URL before a load balancer has replaced the service's name. */
   private static final String URL = RestTemplateSteps.class.getName();
 
   private RestTemplateSteps() {}
 
-  @SuppressWarnings({"deprecation", "removal"}) // Applications still use it.
   static Object adapt(Object bean) {
     var template = (org.springframework.web.client.RestTemplate) bean;
     var interceptors = new ArrayList<>(template.getInterceptors());
@@ -39,7 +39,11 @@ final class RestTemplateSteps {
     template.getInterceptors().addAll(interceptors);
     if (usual != null) { // A mock has none.
       var forSteps =
-          new InterceptingClientHttpRequestFactory(usual, List.of(RestTemplateSteps::send));
+          new InterceptingClientHttpRequestFactory(
+              usual,
+              List.of(
+                  (request, body, execution) ->
+                      send(request, body, execution, template.getErrorHandler())));
       template.setRequestFactory(
           Redirects.switching(
               usual,
@@ -53,7 +57,11 @@ final class RestTemplateSteps {
   }
 
   private static ClientHttpResponse send(
-      HttpRequest request, byte[] body, ClientHttpRequestExecution execution) throws IOException {
+      HttpRequest request,
+      byte[] body,
+      ClientHttpRequestExecution execution,
+      ResponseErrorHandler errors)
+      throws IOException {
     URI url = (URI) request.getAttributes().getOrDefault(URL, request.getURI());
     StepRequest contract =
         StepRequest.claimIfFree(
@@ -76,16 +84,16 @@ final class RestTemplateSteps {
       return response;
     }
     try (response) {
-      byte[] error = StepRequest.read(response::getBody);
       HttpHeaders headers = response.getHeaders();
-      throw contract.toUsualException(
-          status.value(),
-          headers::getFirst,
-          error,
-          () ->
-              status.is4xxClientError()
-                  ? HttpClientErrorException.create(status, "", headers, error, UTF_8)
-                  : HttpServerErrorException.create(status, "", headers, error, UTF_8));
+      try {
+        if (status.isError() && headers.getFirst(TxHeaders.REFUSED) == null) {
+          errors.handleError(request.getURI(), request.getMethod(), response);
+        }
+      } catch (RestClientResponseException usual) {
+        throw contract.toUsualException(
+            status.value(), headers::getFirst, usual.getResponseBodyAsByteArray(), () -> usual);
+      }
+      throw contract.toException(status.value(), headers::getFirst, response::getBody);
     }
   }
 }
