@@ -206,7 +206,7 @@ final class Publication {
     if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
         && String.valueOf(status.getDescription()).contains("database space")
         && written != 0
-        && instance.status() != Instance.Status.SERVING) {
+        && instance.status() == Instance.Status.DRAINING) {
       // A full etcd still accepts a plain deletion, which also takes the instance out of service.
       var unused = client.call(KVGrpc.getDeleteRangeMethod(), deletion().getRequestDeleteRange());
     }

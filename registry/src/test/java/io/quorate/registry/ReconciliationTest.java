@@ -2,11 +2,14 @@ package io.quorate.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.etcd.api.KVGrpc;
 import io.quorate.etcd.api.KeyValue;
 import io.quorate.etcd.api.PutRequest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,5 +79,38 @@ final class ReconciliationTest {
     world.put(POOL, "20");
     world.delete(POOL);
     assertThat(file).content().doesNotContain("pool");
+  }
+
+  @Test
+  void an_instance_that_left_gracefully_during_an_outage_is_not_held() {
+    ServiceView view = registry.view("orders");
+    try (Registry server = world.registry(new Faults())) {
+      server.register(Instance.of("orders", "10.0.0.1"));
+      assertThat(view.current().serving()).hasSize(1);
+      faults.kill();
+    }
+
+    faults.heal();
+    world.pass(world.ttl());
+
+    assertThat(view.current().instances()).isEmpty();
+  }
+
+  @Test
+  void a_write_that_is_applied_long_after_its_timeout_is_removed() {
+    registry.lock("first").join();
+    faults.hold(KVGrpc.getTxnMethod());
+    CompletableFuture<HeldLock> lock = registry.lock("job");
+    world.pass(world.config().timeout());
+    faults.deliverAll();
+    world.await(() -> assertThat(lock).isDone());
+    KeyValue key = world.all("quorate/v1/locks/job/").getFirst();
+    lock.join().close();
+    world.pass(Duration.ofMinutes(1));
+
+    world.keys().put(PutRequest.newBuilder().setKey(key.getKey()).setLease(key.getLease()).build());
+    world.pass(world.ttl());
+
+    assertThat(world.all("quorate/v1/locks/job/")).isEmpty();
   }
 }

@@ -5,6 +5,7 @@ import io.quorate.resilience.Classification.Kind;
 import io.quorate.resilience.Classification.Retry;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.net.ConnectException;
@@ -126,7 +127,8 @@ final class ClassificationRules {
       return Classification.UNRECOGNIZED;
     }
     // Clients have no common type for timeouts, but agree on the name.
-    if (failure.getClass().getName().endsWith("TimeoutException")) {
+    if (failure.getClass().getName().endsWith("TimeoutException")
+        || (failure instanceof InterruptedIOException && "timeout".equals(failure.getMessage()))) {
       return Failures.isBeforeService(failure) ? Classification.failure() : Classification.TIMEOUT;
     }
     return failure instanceof ConnectException

@@ -1,5 +1,6 @@
 package io.quorate.resilience;
 
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +18,15 @@ final class StoreErrors {
 
   private static final Pattern REDIS_FAILURE =
       Pattern.compile(
-          "(LOADING|BUSY|OOM|READONLY|MISCONF|CLUSTERDOWN|MASTERDOWN|TRYAGAIN|NOREPLICAS) |ERR max number of clients");
-  private static final Pattern LETTUCE_DISCONNECTED =
-      Pattern.compile("Currently not connected|Connection (is )?(closed|disconnected)");
+          "(LOADING|BUSY|OOM|READONLY|MISCONF|CLUSTERDOWN|MASTERDOWN|TRYAGAIN|NOREPLICAS) |ERR max"
+              + " number of clients");
+  private static final Pattern NO_CONNECTION =
+      Pattern.compile(
+          "Currently not connected|Connection (is )?(closed|disconnected)|Request queue size"
+              + " exceeded|Could not get a resource");
+
+  /** Lock timeout and read-only, which have no state of their own. */
+  private static final Set<Integer> MARIADB_FAILURES = Set.of(1205, 1290);
 
   private StoreErrors() {}
 
@@ -41,10 +48,8 @@ final class StoreErrors {
               ? Classification.Kind.FAILURE
               : Classification.Kind.CALLER_ERROR;
         }
-        case "io.lettuce.core.RedisException" -> {
-          return LETTUCE_DISCONNECTED.matcher(message).lookingAt()
-              ? Classification.Kind.FAILURE
-              : null;
+        case "io.lettuce.core.RedisException", "redis.clients.jedis.exceptions.JedisException" -> {
+          return NO_CONNECTION.matcher(message).lookingAt() ? Classification.Kind.FAILURE : null;
         }
         default -> {}
       }
@@ -57,10 +62,14 @@ final class StoreErrors {
       if (!(failure instanceof java.sql.SQLException sql)) {
         return null;
       }
+      if (sql instanceof java.sql.SQLDataException) {
+        return Classification.Kind.CALLER_ERROR;
+      }
       String state = sql.getSQLState();
       if (state == null
           || state.length() < 2
           || SQL_FAILURE.matcher(state).lookingAt()
+          || (state.equals("HY000") && MARIADB_FAILURES.contains(sql.getErrorCode()))
           || sql instanceof java.sql.SQLNonTransientConnectionException) {
         return Classification.Kind.FAILURE;
       }

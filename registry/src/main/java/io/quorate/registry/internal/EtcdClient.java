@@ -17,6 +17,7 @@ import io.quorate.etcd.api.AuthenticateResponse;
 import io.quorate.etcd.api.KVGrpc;
 import io.quorate.etcd.api.RangeRequest;
 import io.quorate.etcd.api.RangeResponse;
+import io.quorate.etcd.api.TxnRequest;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,6 +87,7 @@ public final class EtcdClient {
   private Metadata latestHeaders = new Metadata();
   private final Revisions revisions = new Revisions();
   private long interruptions;
+  private boolean hasUnansweredWrite;
   private final Set<ClientCall<?, ?>> inFlight = new HashSet<>();
   private final Set<Request<?, ?>> waiting = new HashSet<>();
   private boolean isClosed;
@@ -130,6 +132,11 @@ public final class EtcdClient {
 
   Revisions revisions() {
     return revisions;
+  }
+
+  /** Returns whether a write has ever timed out. A frozen member applies it whenever it thaws. */
+  boolean hasUnansweredWrite() {
+    return hasUnansweredWrite;
   }
 
   /** Returns a number that grows whenever etcd may have been away. */
@@ -329,7 +336,12 @@ public final class EtcdClient {
                       attempt();
                     } else {
                       failed(member, method, status);
-                      retryOrFail(failed, Failover.isRepeatable(request, status));
+                      boolean isRepeatable = Failover.isRepeatable(request, status);
+                      hasUnansweredWrite |=
+                          !isRepeatable
+                              && request instanceof TxnRequest
+                              && Failover.isTimeout(status);
+                      retryOrFail(failed, isRepeatable);
                     }
                   });
     }

@@ -44,6 +44,9 @@ public final class KeyMirror implements AutoCloseable {
   private static final Duration ON_THE_WAY = Duration.ofSeconds(1);
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
+  /** grpc-proxy does not tell its clients when it has lost their watch. */
+  private static final Duration CHECK_BEHIND_PROXY = Duration.ofSeconds(20);
+
   /** What a copy tells. */
   public interface Listener {
     /**
@@ -119,6 +122,23 @@ public final class KeyMirror implements AutoCloseable {
   /** Reads the keys for the first time. */
   public void begin() {
     read();
+    reportIfFailing();
+  }
+
+  /** A read may wait for an election and for several members, but a disk cache should not. */
+  private void reportIfFailing() {
+    loop.after(
+        ON_THE_WAY,
+        () -> {
+          if (isClosed || revision > 0) {
+            return;
+          }
+          if (client.failures().isPresent()) {
+            listener.live(false);
+          } else {
+            reportIfFailing();
+          }
+        });
   }
 
   /** The keys, by name. Changes with the copy. */
@@ -255,6 +275,11 @@ public final class KeyMirror implements AutoCloseable {
       for (Event each : events) {
         KeyValue now = each.getKv();
         if (each.getType() == Event.EventType.DELETE) {
+          if (changed.contains(now.getKey()) && now.getModRevision() > revision) {
+            // An instance that drained and left must not look like one that crashed.
+            listener.changed(new TreeSet<>(changed));
+            changed.clear();
+          }
           keys.remove(now.getKey());
         } else {
           keys.put(now.getKey(), now);
@@ -268,6 +293,9 @@ public final class KeyMirror implements AutoCloseable {
     @Override
     public void connected(boolean isConnected) {
       connections++;
+      if (isConnected && watches.isProxied()) {
+        checkLater();
+      }
       if (!isConnected && held == null) {
         held = new ArrayList<>();
       }
@@ -298,7 +326,8 @@ public final class KeyMirror implements AutoCloseable {
                     }
                     if (failed == null) {
                       log.error(
-                          "registry.etcd.rewound prefix={} revision={}: etcd has another history, and fencing tokens may repeat",
+                          "registry.etcd.rewound prefix={} revision={}: etcd has another history,"
+                              + " and fencing tokens may repeat",
                           prefix.toStringUtf8(),
                           revision);
                     }
@@ -317,7 +346,8 @@ public final class KeyMirror implements AutoCloseable {
 
   private void checkLater() {
     next.cancel();
-    next = loop.after(checkEvery, this::check);
+    boolean isShortened = watches.isProxied() && checkEvery.compareTo(CHECK_BEHIND_PROXY) > 0;
+    next = loop.after(isShortened ? CHECK_BEHIND_PROXY : checkEvery, this::check);
   }
 
   /**

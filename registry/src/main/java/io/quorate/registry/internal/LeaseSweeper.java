@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
 public final class LeaseSweeper {
   private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
+  private static final Duration ALERT_INTERVAL = Duration.ofSeconds(5);
+
   private final EventLoop loop;
   private final EtcdClient client;
   private final Duration interval;
@@ -40,7 +42,11 @@ public final class LeaseSweeper {
 
   /** Called after each renewal. A failed sweep is itself an interruption, and so is repeated. */
   public void sweepIfDue(long lease) {
-    if (interruptions == client.interruptions() && loop.nanos() - sweptNanos < interval.toNanos()) {
+    Duration pause =
+        client.hasUnansweredWrite() && interval.compareTo(ALERT_INTERVAL) > 0
+            ? ALERT_INTERVAL
+            : interval;
+    if (interruptions == client.interruptions() && loop.nanos() - sweptNanos < pause.toNanos()) {
       return;
     }
     interruptions = client.interruptions();

@@ -123,6 +123,10 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
             .newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withExecutor(Runnable::run));
   }
 
+  boolean isProxied() {
+    return Boolean.FALSE.equals(keepsIds);
+  }
+
   void start() {
     heartbeatNanos = loop.nanos();
     call.start(this, new Metadata());

@@ -161,6 +161,10 @@ public final class Watches implements AutoCloseable {
     return watcher;
   }
 
+  boolean isProxied() {
+    return stream != null && stream.isProxied();
+  }
+
   private void open() {
     if (isOpening || isClosed || watchers.isEmpty()) {
       return;
