@@ -33,6 +33,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * Whatever the application's filters and exception handlers do, a request gets 2xx only if the
  * barrier has committed or replayed it.
  *
+ * <p>{@link RefuseOn} names other exceptions that count as refusals. A {@code Transactional} can
+ * name another transaction manager than the primary one, whose database then holds the barrier.
+ *
  * <p>The method starts the transaction, so its caller must not have one. As with {@code
  * Transactional}, a call from within the same object bypasses the annotation.
  */
@@ -46,13 +49,4 @@ public @interface Branch {
    * {@code TRY}, and a compensation is a {@code CANCEL}. Calls for another phase are rejected.
    */
   Phase value();
-
-  /** Returns the exceptions, including their subclasses, that count as a {@link Refusal}. */
-  Class<? extends Exception>[] refuseOn() default {};
-
-  /**
-   * Returns the name of the transaction manager, whose database then holds the barrier's tables.
-   * The default is the primary one. Changes to any other database are not part of the transaction.
-   */
-  String transactionManager() default "";
 }

@@ -97,6 +97,7 @@ class Bank {
   }
 
   @Validated
+  @RefuseOn(NoFunds.class)
   static class Ledger {
     private final JdbcClient sql;
 
@@ -121,7 +122,7 @@ class Bank {
       return receipt;
     }
 
-    @Branch(value = Phase.TRY, refuseOn = NoFunds.class)
+    @Branch(Phase.TRY)
     public Receipt book(@Valid Charge charge) throws NoFunds {
       return write(charge);
     }
@@ -146,7 +147,8 @@ class Bank {
     }
 
     @PostMapping({"/charges", "/private/charges"})
-    @Branch(value = Phase.TRY, refuseOn = NoFunds.class)
+    @Branch(Phase.TRY)
+    @RefuseOn(NoFunds.class)
     @Transactional
     Receipt charge(@Valid @RequestBody Charge charge) throws NoFunds {
       return ledger.write(charge);

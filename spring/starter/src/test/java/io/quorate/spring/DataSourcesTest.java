@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
@@ -39,6 +38,7 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -91,7 +91,7 @@ class DataSourcesTest {
     applications.start(SagasTest.Shop.class);
     var members =
         context.getBean(JdbcClient.class).sql("select owner from tx_member").query(String.class);
-    Set<String> before = members.set();
+    var before = members.set();
     assertThat(context.getBeansOfType(OpenEntityManagerInViewInterceptor.class)).hasSize(1);
 
     var responses =
@@ -178,7 +178,8 @@ class DataSourcesTest {
       sql.sql(Bank.TABLE).update();
     }
 
-    @Branch(value = Phase.TRY, transactionManager = "billingManager")
+    @Branch(Phase.TRY)
+    @Transactional("billingManager")
     void charge(String id) {
       sql.sql("insert into charge values (?)").param(id).update();
       if (id.equals("refused")) {

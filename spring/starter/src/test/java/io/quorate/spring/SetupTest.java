@@ -130,10 +130,16 @@ class SetupTest {
     void hold() {}
   }
 
-  static class TwoManagers {
-    @Branch(value = Phase.TRY, transactionManager = "other")
-    @Transactional
+  static class UnknownManager {
+    @Branch(Phase.TRY)
+    @Transactional("other")
     void hold() {}
+  }
+
+  @Test
+  void an_unknown_transaction_manager_is_explained() {
+    assertThat(analysis(UnknownManager.class))
+        .startsWith("transaction manager \"other\" of a @Branch");
   }
 
   static class Streaming {
@@ -148,8 +154,7 @@ class SetupTest {
         Asynchronous.class,
         Separate.class,
         Streaming.class,
-        InTheBackground.class,
-        TwoManagers.class
+        InTheBackground.class
       })
   void a_method_that_would_escape_the_barrier_is_rejected(Class<?> participant) {
     assertThat(analysis(participant)).startsWith("@Branch on " + participant.getName() + ".hold");

@@ -2,6 +2,7 @@ package com.example.payments;
 
 import io.quorate.core.tx.Phase;
 import io.quorate.spring.Branch;
+import io.quorate.spring.RefuseOn;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.Positive;
@@ -13,6 +14,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Each method takes effect at most once for a step, however often it is called. */
 @RestController
+@RefuseOn(PaymentDeclined.class)
 class PaymentController {
   private static final Logger LOG = LoggerFactory.getLogger(PaymentController.class);
   private static final long LIMIT_CENTS = 50_000;
@@ -26,7 +28,7 @@ class PaymentController {
   }
 
   @PostMapping("/holds")
-  @Branch(value = Phase.TRY, refuseOn = PaymentDeclined.class)
+  @Branch(Phase.TRY)
   void hold(@Valid @RequestBody Payment payment) {
     Account customer = lock(payment.customer());
     customer.available -= payment.cents();
@@ -45,7 +47,7 @@ class PaymentController {
   }
 
   @PostMapping("/captures")
-  @Branch(value = Phase.TRY, refuseOn = PaymentDeclined.class)
+  @Branch(Phase.TRY)
   void capture(@Valid @RequestBody Payment payment) {
     if (payment.cents() > LIMIT_CENTS) {
       throw new PaymentDeclined("over the limit");

@@ -7,6 +7,7 @@ import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
 import io.quorate.spring.Branch;
+import io.quorate.spring.RefuseOn;
 import io.quorate.spring.internal.SetupException;
 import java.io.OutputStream;
 import java.io.Writer;
@@ -83,14 +84,16 @@ record BranchMethod(
             || !result.toClass().isPrimitive(),
         name,
         "a result that can be null, for a cancel with nothing to undo");
+    TransactionAttribute declared =
+        new AnnotationTransactionAttributeSource(false).getTransactionAttribute(method, beanClass);
     return new BranchMethod(
         name,
         branch.value(),
-        List.of(branch.refuseOn()),
-        branch.transactionManager(),
+        refusals(method, beanClass),
+        declared == null ? "" : requireNonNullElse(declared.getQualifier(), ""),
         parameters.indexOf(BranchRef.class),
         result,
-        transaction(name, method, beanClass, branch.transactionManager()));
+        transaction(name, declared));
   }
 
   /** Returns the refusal that an exception stands for, or else the exception. */
@@ -100,8 +103,11 @@ record BranchMethod(
         : thrown;
   }
 
-  private static String orDefault(@Nullable String manager) {
-    return manager == null || manager.isEmpty() ? "transactionManager" : manager;
+  private static List<Class<? extends Exception>> refusals(Method method, Class<?> beanClass) {
+    RefuseOn own = AnnotatedElementUtils.findMergedAnnotation(method, RefuseOn.class);
+    RefuseOn declared =
+        own == null ? AnnotatedElementUtils.findMergedAnnotation(beanClass, RefuseOn.class) : own;
+    return declared == null ? List.of() : List.of(declared.value());
   }
 
   private static boolean writesResponse(Class<?> parameter) {
@@ -111,17 +117,14 @@ record BranchMethod(
   }
 
   private static DefaultTransactionDefinition transaction(
-      String name, Method method, Class<?> beanClass, String manager) {
+      String name, @Nullable TransactionAttribute declared) {
     DefaultTransactionDefinition transaction = new DefaultTransactionDefinition();
     transaction.setName(name);
-    TransactionAttribute declared =
-        new AnnotationTransactionAttributeSource(false).getTransactionAttribute(method, beanClass);
     if (declared != null) {
       require(
-          JOINING.contains(declared.getPropagationBehavior())
-              && orDefault(manager).equals(orDefault(declared.getQualifier())),
+          JOINING.contains(declared.getPropagationBehavior()),
           name,
-          "a @Transactional that joins a transaction of the same transactionManager as @Branch");
+          "a @Transactional that joins the barrier's transaction");
       transaction.setIsolationLevel(declared.getIsolationLevel());
       transaction.setTimeout(declared.getTimeout());
     }

@@ -48,7 +48,8 @@ public final class BranchRunners implements AutoCloseable {
     PlatformTransactionManager manager = manager(name);
     DataSource dataSource =
         name.isEmpty()
-            ? Databases.primary(beans, "name a transactionManager in @Branch")
+            ? Databases.primary(
+                beans, "name the transaction manager of each @Branch with @Transactional")
             : dataSourceOf(manager, name);
     DataSource primary = beans.getBeanProvider(DataSource.class).getIfUnique();
     Barrier barrier =
@@ -84,7 +85,7 @@ public final class BranchRunners implements AutoCloseable {
 
   private static SetupException unusable(String name, String problem) {
     return new SetupException(
-        "@Branch(transactionManager = \"%s\"): %s".formatted(name, problem),
+        "transaction manager \"%s\" of a @Branch: %s".formatted(name, problem),
         "Name a JdbcTransactionManager or JpaTransactionManager bean.",
         null);
   }
