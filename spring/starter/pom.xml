@@ -352,6 +352,7 @@
               <ignoredNonTestScopedDependencies combine.children="append">
                 <!-- Other dependencies bring them along. -->
                 <ignored>io.grpc:*</ignored>
+                <ignored>org.springframework.boot:spring-boot-http-client</ignored>
                 <ignored>io.quorate:*</ignored>
               </ignoredNonTestScopedDependencies>
             </configuration>
