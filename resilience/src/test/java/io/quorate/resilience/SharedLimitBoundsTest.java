@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -116,6 +117,31 @@ class SharedLimitBoundsTest {
       }
 
       assertThat(allowed).isBetween(6_000, 6_600);
+    }
+  }
+
+  @Test
+  void a_busy_key_does_not_cost_a_request_for_each_permit(@TempDir Path directory)
+      throws Exception {
+    try (RedisServer redis = new RedisServer(directory);
+        RedisClient client = redis.client()) {
+      AtomicInteger requests = new AtomicInteger();
+      RedisScript counted =
+          (text, keys, arguments) -> {
+            requests.incrementAndGet();
+            return script(client, 0).run(text, keys, arguments);
+          };
+      var limiter =
+          new SharedRateLimiter(
+              "api", 200, SECOND, 20, counted, RateLimiter.of(1, Duration.ofDays(1), 1), now::get);
+      int granted = 0;
+      while (granted < 80) {
+        granted += limiter.tryAcquire("user") ? 1 : 0;
+        now.addAndGet(10_000);
+      }
+
+      // The shortest backoff yields 5 permits, so its jitter cannot exceed this.
+      assertThat(requests.get()).isLessThan(granted / 2);
     }
   }
 

@@ -109,17 +109,6 @@ class SharedRateLimiterTest {
   }
 
   @Test
-  void a_busy_key_does_not_cost_a_request_for_each_permit() {
-    SharedRateLimiter limiter = limiter(1);
-    int granted = 0;
-    while (granted < 4 * BURST) {
-      granted += limiter.tryAcquire("user") ? 1 : 0;
-      Thread.yield();
-    }
-    assertThat(requests.get()).isLessThan(granted / 2);
-  }
-
-  @Test
   void another_limit_holds_while_redis_is_away() throws Exception {
     SharedRateLimiter limiter = limiter(1);
     assertThat(limiter.tryAcquire("user")).isTrue();
