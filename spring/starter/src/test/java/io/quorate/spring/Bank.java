@@ -9,8 +9,10 @@ import jakarta.validation.Valid;
 import jakarta.validation.constraints.Positive;
 import java.time.OffsetDateTime;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.ProxyMethodInvocation;
@@ -27,6 +29,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -100,6 +103,7 @@ class Bank {
   @RefuseOn(NoFunds.class)
   static class Ledger {
     private final JdbcClient sql;
+    private final Set<String> attempted = ConcurrentHashMap.newKeySet();
 
     Ledger(JdbcClient sql) {
       this.sql = sql;
@@ -109,6 +113,11 @@ class Bank {
       sql.sql("insert into charge values (?)").param(charge.id()).update();
       switch (charge.fault()) {
         case "crash", "swallowed", "retried" -> throw new IllegalStateException(charge.fault());
+        case "deadlock" -> {
+          if (attempted.add(charge.id())) {
+            throw new CannotAcquireLockException("deadlock");
+          }
+        }
         case "domain" -> throw new NoFunds();
         case "annotated" -> throw new Frozen();
         case "status" -> throw new ResponseStatusException(HttpStatus.CONFLICT, "closed");
@@ -273,6 +282,24 @@ class Bank {
             });
     gate.setOrder(Ordered.HIGHEST_PRECEDENCE);
     return gate;
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static Advisor retryingControllers() {
+    MethodInterceptor advice =
+        call -> {
+          try {
+            return ((ProxyMethodInvocation) call).invocableClone().proceed();
+          } catch (CannotAcquireLockException deadlock) {
+            return ((ProxyMethodInvocation) call).invocableClone().proceed();
+          }
+        };
+    var advisor =
+        new DefaultPointcutAdvisor(
+            new AnnotationMatchingPointcut(RestController.class, Branch.class), advice);
+    advisor.setOrder(1);
+    return advisor;
   }
 
   @Bean

@@ -202,6 +202,15 @@ class BranchResponseTest {
   }
 
   @Test
+  void a_retried_controller_method_stores_its_response_like_a_first_attempt() {
+    String first = attempt("/charges", "1", "deadlock").body();
+
+    assertThat(first).contains("4711");
+    assertThat(attempt("/charges", "1", "deadlock").body()).isEqualTo(first);
+    assertThat(charges()).isOne();
+  }
+
+  @Test
   void an_aspect_outside_the_barrier_can_retry() {
     assertThat(attempt("/counter", "1", "retried").body()).contains("4711");
     assertThat(charges()).as("the failed attempt").isZero();

@@ -93,8 +93,10 @@ public final class MvcBranches
     }
     BranchExchange exchange = BranchExchange.of(request, routes);
     call.invalid = exchange.invalid;
+    // A retry aspect around the controller makes several calls for one request.
+    BranchCall earlier = exchange.call;
     call.isHandler =
-        exchange.call == null
+        (earlier == null || (earlier.isHandler && earlier.method.equals(call.method)))
             && exchange.handler != null
             && exchange.route() == BranchRoutes.Kind.BRANCH;
     if (call.isHandler
