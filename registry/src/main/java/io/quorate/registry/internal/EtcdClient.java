@@ -139,7 +139,7 @@ public final class EtcdClient {
     return hasUnansweredWrite;
   }
 
-  /** Returns a number that grows whenever etcd may have been away. */
+  /** Returns a number that grows whenever etcd may have been unavailable. */
   long interruptions() {
     return interruptions;
   }

@@ -30,8 +30,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>Any exception rolls the transaction back, and so does a {@code ResponseEntity} other than 2xx.
  * A {@link Refusal} of a try is stored and thrown to duplicates too; Spring MVC renders it as 409.
- * Whatever the application's filters and exception handlers do, a request gets 2xx only if the
- * barrier has committed or replayed it.
+ * If an exception handler or a synchronous filter responds with 2xx to a call that the barrier has
+ * neither committed nor replayed, the response becomes 500.
  *
  * <p>{@link RefuseOn} names other exceptions that count as refusals. A {@code Transactional} can
  * name another transaction manager than the primary one, whose database then holds the barrier.

@@ -46,8 +46,9 @@ public final class SagaTester {
 
   /**
    * Calls a {@link Branch} method or an HTTP client as a step would, and returns its result or
-   * throws its exception. A second call with the same id, step and phase is a duplicate. The code
-   * runs on another thread, so it commits independently of the test's transaction.
+   * throws its exception, wrapped if it is checked. A second call with the same id, step and phase
+   * is a duplicate. The code runs on another thread, so it commits independently of the test's
+   * transaction.
    */
   public <T> T callAsStep(String id, String step, Phase phase, Callable<T> code) {
     BranchRef ref = new BranchRef(new TxId(id), step, phase, 1, EPOCH, startedAt);

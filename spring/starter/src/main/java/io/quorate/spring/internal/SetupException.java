@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class SetupException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
-  /** What to change, for the failure analyzer. */
+  /** Returns the corrective action that the failure analyzer shows. */
   public final String action;
 
   public SetupException(String description, String action, @Nullable Throwable cause) {

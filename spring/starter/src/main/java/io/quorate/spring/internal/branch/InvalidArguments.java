@@ -28,9 +28,8 @@ import org.springframework.web.servlet.mvc.method.annotation.ServletInvocableHan
 import org.springframework.web.servlet.mvc.method.annotation.ServletRequestDataBinderFactory;
 
 /**
- * Takes a request whose arguments cannot be bound to the barrier all the same. A try must be
- * refused durably, a duplicate must get its stored result, and the cancel of a refused try must
- * succeed.
+ * Passes a request to the barrier even though argument binding has failed. A try must be refused
+ * durably, a duplicate must get its stored result, and the cancel of a refused try must succeed.
  *
  * <p>The call goes through the controller's proxy, so that method security still decides first. The
  * method itself never runs.
@@ -67,7 +66,9 @@ final class InvalidArguments {
         .collect(Collectors.joining(", "));
   }
 
-  /** A converter can also fail for a passing reason, such as a timeout when it loads an entity. */
+  /**
+   * A converter can also fail for a transient reason, such as a timeout when it loads an entity.
+   */
   private static boolean isMalformed(Throwable cause) {
     return cause instanceof IllegalArgumentException || cause instanceof DateTimeException;
   }

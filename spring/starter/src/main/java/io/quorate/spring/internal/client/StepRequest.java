@@ -119,7 +119,7 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
 
   /**
    * Like {@link #toException}, but returns the client's usual exception for an error that is not a
-   * barrier's refusal. The step can catch it as ever; if it does not, the cause has the verdict.
+   * barrier's refusal. The step can catch it; if it does not, the cause has the verdict.
    */
   RuntimeException toUsualException(
       int status,

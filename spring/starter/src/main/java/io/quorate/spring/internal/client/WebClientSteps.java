@@ -104,7 +104,7 @@ public final class WebClientSteps implements ExchangeFilterFunction {
   }
 
   /**
-   * Shows the encoded body before the headers are sent, since only that tells a retry from a
+   * Buffers the encoded body before the headers are sent, to distinguish a retry from a second
    * change.
    */
   private static final class Buffered extends ClientHttpRequestDecorator {
