@@ -148,7 +148,11 @@ public final class Bench {
               Duration budget,
               List<Path> jars) ->
           against(
-              TwoVersions.of(SagaReplicas.addTo(benchmark, jars, progress), jars), quick, budget);
+              benchmark.name().equals(Gateways.BENCHMARK.name())
+                  ? TwoVersions.ofServers(Gateways.onClassPath(), jars)
+                  : TwoVersions.of(SagaReplicas.addTo(benchmark, jars, progress), jars),
+              quick,
+              budget);
       case CommandLine.CountForces(Benchmark benchmark) ->
           withForks(
               benchmark,

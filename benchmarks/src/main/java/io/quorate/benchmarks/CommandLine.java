@@ -80,8 +80,8 @@ sealed interface CommandLine {
   /** Run Quorate's subjects beside themselves with the jars of another version. */
   record Against(Benchmark benchmark, boolean quick, Duration budget, List<Path> jars)
       implements Measurement {
-    /** Those whose subjects have callers, and run in the measured process. */
-    private static final List<String> NAMES = List.of("saga", "tx", "wal");
+    /** The benchmarks whose subjects can run with other jars. */
+    private static final List<String> NAMES = List.of("saga", "tx", "wal", "gateway");
 
     static Against of(Order order, String folder) {
       if (!(order instanceof Compare compare) || !NAMES.contains(compare.benchmark().name())) {

@@ -157,6 +157,25 @@ final class Gateways {
         notes);
   }
 
+  /**
+   * Returns Quorate's gateway for each protocol, started from the class path so that other jars
+   * apply.
+   */
+  static Benchmark onClassPath() {
+    return new Benchmark(
+        BENCHMARK.name(),
+        BENCHMARK.title(),
+        BENCHMARK.unit(),
+        List.of(
+            subject(JSON.name(), GatewayProcess.QUORATE_CLASS_PATH, Protocol.JSON),
+            subject(GRPC.name(), GatewayProcess.QUORATE_CLASS_PATH, Protocol.GRPC),
+            subject(HTTP.name(), GatewayProcess.QUORATE_HTTP_CLASS_PATH, Protocol.HTTP)),
+        List.of(),
+        BENCHMARK.full(),
+        BENCHMARK.quick(),
+        List.of());
+  }
+
   private static SubjectSpec subject(String name, GatewayProcess gateway, Protocol protocol) {
     return SubjectSpec.ours(
         name,

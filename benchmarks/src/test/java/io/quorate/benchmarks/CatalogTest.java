@@ -160,7 +160,7 @@ final class CatalogTest {
           saga wal           | arguments: [saga, wal] (expected: at most 1)
           jmh a b            | arguments: [jmh, a, b] (expected: at most 2)
           saga --fast        | --fast: unknown option
-          raft --against=.   | --against=. (expected: with one of saga, tx, wal)
+          raft --against=.   | --against=. (expected: with one of saga, tx, wal, gateway)
           tx --against=.     | --against=. (expected: a folder with quorate-*.jar)
           tx --against=none  | --against=none (expected: a folder with quorate-*.jar)
           tx --against=. --against=a | arguments: [tx, --against=., --against=a] (expected: --against once)

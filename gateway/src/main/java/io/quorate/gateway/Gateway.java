@@ -314,7 +314,8 @@ public final class Gateway implements AutoCloseable {
                       json.contains(JsonOption.WRITE_DEFAULTS),
                       json.contains(JsonOption.PROTO_NAMES),
                       json.contains(JsonOption.UPDATE_MASK)));
-      CallRules rules = new CallRules(timeout, false, CallRules.Visibility.ALL, heartbeat);
+      CallRules rules =
+          new CallRules(timeout, false, CallRules.Visibility.ALL, Optional.empty(), heartbeat);
       services.forEach(
           (service, each) ->
               routes.add(
@@ -331,13 +332,9 @@ public final class Gateway implements AutoCloseable {
               Optional.empty(),
               Features.NONE);
       RequestMemory memory = new RequestMemory(edge.limits().memoryBytes());
+      RequestMeters requests = new RequestMeters(meters, telemetry);
       return new Gateway(
-          edge.start(
-              edge.handler(
-                  table,
-                  new RequestMeters(meters, telemetry),
-                  memory,
-                  guards.of(edge.docsRules()))),
+          edge.start(requests, edge.handler(table, requests, memory, guards.of(edge.docsRules()))),
           () -> table,
           null);
     }

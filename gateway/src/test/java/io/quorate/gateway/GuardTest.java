@@ -372,7 +372,7 @@ class GuardTest {
             + " the one",
         "'limits: {headers: 1GiB}' | '' | limits.headers: \"1GiB\" (expected: a size",
         "'limits: {streams: 0}' | '' | limits.streams: \"0\" (expected: 1 to",
-        "'limits: {idle: 0s}' | '' | limits.idle: \"0s\" (expected: a time",
+        "'limits: {idle: 0s}' | '' | limits.idle: \"0s\" (expected: a duration",
         "'' | 'limit: 0/s' | services[0].limit: \"0/s\" (expected: calls and a time",
         "'' | 'public: perhaps' | services[0].public: \"perhaps\" (expected: true or false)",
         "'' | 'importance: high' | services[0].importance: \"high\" (expected: critical",

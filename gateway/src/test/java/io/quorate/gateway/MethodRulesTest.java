@@ -103,7 +103,7 @@ class MethodRulesTest {
     Gateway gateway =
         shop.serve("", "rules: [{method: [GetItem, GetPicture], hidden: %s}]".formatted(hidden));
     assertThat(shop.served(shop.request(TEA)).statusCode()).isEqualTo(overJson);
-    assertThat(gateway.routes().stream().anyMatch(line -> line.contains("GetItem")))
+    assertThat(gateway.routes().stream().anyMatch(line -> line.contains("→ shop.Shop.GetItem")))
         .isEqualTo(overJson == 200);
     for (String method :
         List.of("/shop.Shop/GetItem", "/shop.Shop/getitem", "/shop.Shop/GetPicture")) {
@@ -162,8 +162,8 @@ class MethodRulesTest {
             + " only)",
         "rules: [{method: Echo, hidden: yes}]      | hidden: \"yes\" (expected: true, false or"
             + " grpc)",
-        "timeout: 5                                | timeout: \"5\" (expected: a time such as",
-        "timeout: 0s                               | timeout: \"0s\" (expected: a time such as"
+        "timeout: 5                                | timeout: \"5\" (expected: a duration such as",
+        "timeout: 0s                               | timeout: \"0s\" (expected: a duration such as"
       })
   void a_wrong_rule_is_refused(String route, String message) throws Exception {
     Gateway gateway = shop.serve("", "");

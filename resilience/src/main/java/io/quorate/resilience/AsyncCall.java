@@ -282,7 +282,8 @@ final class AsyncCall<T extends @Nullable Object> {
     lock.lock();
     try {
       inFlight.remove(attempt);
-      boolean isUnsuccessful = outcome.failure != null || found.isUnavailable();
+      boolean isUnsuccessful =
+          outcome.failure != null || found.isUnavailable() || found.isUncountedFailure();
       if (result.isDone() || (isUnsuccessful && !inFlight.isEmpty())) {
         retries.notePushback(found, outcome.failure, now);
         HttpResponses.discard(outcome.value);

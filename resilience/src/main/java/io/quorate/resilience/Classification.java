@@ -131,6 +131,14 @@ public final class Classification {
         kind, Retry.ALWAYS, delay.compareTo(DELAY_MAX) > 0 ? DELAY_MAX : delay, httpStatus);
   }
 
+  /**
+   * Returns a copy that is retried in the same way, but affects neither the circuit breaker nor the
+   * concurrency limit. It suits the failure of one instance that no longer receives calls.
+   */
+  public Classification uncounted() {
+    return new Classification(Kind.IGNORED, retry, delay, httpStatus);
+  }
+
   /** Returns the effect on the circuit breaker and the concurrency limit. */
   public Kind kind() {
     return kind;
@@ -147,6 +155,10 @@ public final class Classification {
 
   int httpStatus() {
     return httpStatus;
+  }
+
+  boolean isUncountedFailure() {
+    return kind == Kind.IGNORED && retry != Retry.NEVER;
   }
 
   /** Returns whether the service could not serve the call. */

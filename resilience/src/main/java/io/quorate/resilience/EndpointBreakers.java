@@ -1,5 +1,7 @@
 package io.quorate.resilience;
 
+import static java.util.Objects.requireNonNull;
+
 import io.grpc.Attributes;
 import io.grpc.ClientStreamTracer;
 import io.grpc.ConnectivityState;
@@ -14,11 +16,15 @@ import io.grpc.util.ForwardingSubchannel;
 import io.grpc.util.GracefulSwitchLoadBalancer;
 import io.quorate.core.time.Ticker;
 import io.quorate.resilience.EndpointBreakerProvider.Config;
+import io.quorate.resilience.internal.EndpointSelector;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +52,9 @@ final class EndpointBreakers extends LoadBalancer {
 
   private volatile List<Endpoint> endpoints = List.of();
 
+  /** The connections that work; confined like {@link #byAddress}. */
+  private final Set<Connection> ready = new LinkedHashSet<>();
+
   EndpointBreakers(Helper helper, Ticker ticker) {
     this.helper = helper;
     this.ticker = ticker;
@@ -55,6 +64,7 @@ final class EndpointBreakers extends LoadBalancer {
 
   /** A server. */
   private static final class Endpoint {
+    private final SocketAddress address;
     private final String name;
 
     /** Decides who is left out if too many would be; each client leaves out others. */
@@ -68,6 +78,7 @@ final class EndpointBreakers extends LoadBalancer {
     private final AtomicInteger connections = new AtomicInteger();
 
     Endpoint(SocketAddress address, PolicyConfig config) {
+      this.address = address;
       name = address.toString();
       this.config = config;
       breaker = breaker();
@@ -148,8 +159,7 @@ final class EndpointBreakers extends LoadBalancer {
     PickResult picked = picker.pickSubchannel(args);
     boolean isTimed = args.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
     for (int i = 1; ; i++) {
-      Subchannel subchannel = picked.getSubchannel();
-      Endpoint endpoint = subchannel == null ? null : subchannel.getAttributes().get(ENDPOINT);
+      Endpoint endpoint = endpointOf(picked);
       if (endpoint == null) {
         return picked;
       }
@@ -157,7 +167,7 @@ final class EndpointBreakers extends LoadBalancer {
       long entered = breaker.tryEnter(ticker.nanos());
       if (entered != Breaker.REFUSED) {
         return PickResult.withSubchannel(
-            subchannel,
+            requireNonNull(picked.getSubchannel()),
             new Results(
                 breaker, entered, isTimed, endpoint.timeoutNanos, picked.getStreamTracerFactory()));
       }
@@ -184,26 +194,71 @@ final class EndpointBreakers extends LoadBalancer {
 
     @Override
     public void updateBalancingState(ConnectivityState state, SubchannelPicker picker) {
-      helper.updateBalancingState(
-          state,
-          new SubchannelPicker() {
-            @Override
-            public PickResult pickSubchannel(PickSubchannelArgs args) {
-              return pick(picker, args);
-            }
-          });
+      helper.updateBalancingState(state, new Picker(picker));
+    }
+  }
+
+  private static @Nullable Endpoint endpointOf(PickResult picked) {
+    Subchannel subchannel = picked.getSubchannel();
+    return subchannel == null ? null : subchannel.getAttributes().get(ENDPOINT);
+  }
+
+  private final class Picker extends SubchannelPicker {
+    private final SubchannelPicker childPicker;
+    private final Map<SocketAddress, Subchannel> connections = new LinkedHashMap<>();
+    private final List<SocketAddress> connected;
+
+    Picker(SubchannelPicker childPicker) {
+      this.childPicker = childPicker;
+      ready.stream()
+          .filter(each -> byAddress.containsKey(each.endpoint.address))
+          .forEach(each -> connections.put(each.endpoint.address, each));
+      connected = List.copyOf(connections.keySet());
+    }
+
+    @Override
+    public PickResult pickSubchannel(PickSubchannelArgs args) {
+      EndpointSelector selector = args.getCallOptions().getOption(EndpointSelector.KEY);
+      if (selector == null) {
+        return pick(childPicker, args);
+      }
+      if (connected.isEmpty()) {
+        return childPicker.pickSubchannel(args);
+      }
+      List<PickResult> picks = new ArrayList<>(1);
+      SocketAddress selected =
+          selector.select(
+              () -> {
+                picks.add(childPicker.pickSubchannel(args));
+                return addressOf(picks.getLast());
+              },
+              connected);
+      // The child's own result carries its tracer, or its decision to wait for a connection.
+      for (PickResult each : picks) {
+        if (addressOf(each).equals(selected)) {
+          return each;
+        }
+      }
+      return PickResult.withSubchannel(requireNonNull(connections.get(selected)));
+    }
+
+    private SocketAddress addressOf(PickResult picked) {
+      Endpoint endpoint = endpointOf(picked);
+      return endpoint == null ? connected.getFirst() : endpoint.address;
     }
   }
 
   /** A connection that knows its server. */
-  private static final class Connection extends ForwardingSubchannel {
+  private final class Connection extends ForwardingSubchannel {
     private final Subchannel connection;
     private final Endpoint endpoint;
+    private final Attributes attributes;
     private boolean isUp;
 
     Connection(Subchannel connection, Endpoint endpoint) {
       this.connection = connection;
       this.endpoint = endpoint;
+      attributes = connection.getAttributes().toBuilder().set(ENDPOINT, endpoint).build();
     }
 
     @Override
@@ -220,13 +275,24 @@ final class EndpointBreakers extends LoadBalancer {
             if (isUp != was) {
               endpoint.connections.addAndGet(isUp ? 1 : -1);
             }
+            if (isUp) {
+              ready.add(this);
+            } else {
+              ready.remove(this);
+            }
             listener.onSubchannelState(info);
           });
     }
 
     @Override
+    public void shutdown() {
+      ready.remove(this);
+      super.shutdown();
+    }
+
+    @Override
     public Attributes getAttributes() {
-      return super.getAttributes().toBuilder().set(ENDPOINT, endpoint).build();
+      return attributes;
     }
   }
 

@@ -2,6 +2,7 @@ package io.quorate.resilience;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.resilience.internal.DurationText;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
@@ -10,17 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Policies as text: a name and a value for each component of {@link PolicyConfig}. */
 final class PolicyText {
-  private static final Pattern DURATION =
-      Pattern.compile("(\\d{1,12}(?:\\.\\d{1,9})?) ?(ms|s|min|h)");
-  private static final Map<String, Long> UNITS =
-      Map.of(
-          "ms", 1_000_000L, "s", 1_000_000_000L, "min", 60_000_000_000L, "h", 3_600_000_000_000L);
 
   private PolicyText() {}
 
@@ -78,7 +72,7 @@ final class PolicyText {
   private static Object read(String name, Class<?> type, String value) {
     try {
       if (type == Duration.class) {
-        return duration(value);
+        return DurationText.parse(value).orElseThrow(NumberFormatException::new);
       } else if (type == int.class) {
         return Integer.valueOf(value.replace("_", ""));
       } else if (type == double.class) {
@@ -96,20 +90,11 @@ final class PolicyText {
                   name,
                   value,
                   type == Duration.class
-                      ? "a duration such as 200ms, 1.5s, 2min or 1h"
+                      ? DurationText.EXPECTED
                       : type == int.class
                           ? "a whole number"
                           : "a number or a percentage such as 20%"));
     }
-  }
-
-  private static Duration duration(String value) {
-    Matcher parts = DURATION.matcher(value);
-    if (!parts.matches()) {
-      throw new NumberFormatException(value);
-    }
-    return Duration.ofNanos(
-        Math.round(Double.parseDouble(parts.group(1)) * requireNonNull(UNITS.get(parts.group(2)))));
   }
 
   private static PolicyConfig create(Map<String, Object> values) {

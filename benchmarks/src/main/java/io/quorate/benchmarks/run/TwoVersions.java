@@ -6,6 +6,7 @@ import io.quorate.benchmarks.kit.Load;
 import io.quorate.benchmarks.kit.Sample;
 import io.quorate.benchmarks.kit.TurnsMain;
 import io.quorate.benchmarks.run.Benchmark.Comparison;
+import io.quorate.benchmarks.run.Benchmark.Figure;
 import io.quorate.harness.ChildProcess;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -66,16 +67,48 @@ public final class TwoVersions {
   public static Schedule within(Benchmark pairs, boolean quick, Duration budget) {
     Schedule whole = pairs.schedule(quick);
     Duration turns =
-        whole.warmup().plus(whole.measured()).multipliedBy((long) whole.rounds() * LOADS.size());
+        whole
+            .warmup()
+            .plus(whole.measured())
+            .multipliedBy((long) whole.rounds() * whole.loads().size());
     Duration needed = whole.firstWarmup().plus(turns).multipliedBy(pairs.subjects().size());
     double part = Math.min(1, (double) budget.toMillis() / needed.toMillis());
-    return schedule(
+    return new Schedule(
         Math.max(1, (int) (whole.rounds() * part)),
-        Duration.ofMillis((long) (whole.firstWarmup().toMillis() * part)));
+        whole.loads(),
+        Schedule.Turns.ROTATED,
+        Duration.ofMillis((long) (whole.firstWarmup().toMillis() * part)),
+        whole.warmup(),
+        whole.measured(),
+        Duration.ofHours(1));
   }
 
   /** Those subjects of a benchmark that are Quorate's, each followed by itself with other jars. */
   public static Benchmark of(Benchmark benchmark, List<Path> jars) {
+    return of(benchmark, jars, Figure.THROUGHPUT, FULL, QUICK);
+  }
+
+  /**
+   * Like {@link #of}, for the CPU time of servers that warm up by themselves. The system counts
+   * that time in steps of 10 ms, so the turns are longer.
+   */
+  public static Benchmark ofServers(Benchmark benchmark, List<Path> jars) {
+    return of(benchmark, jars, Figure.SERVER_CPU, serverSchedule(30), serverSchedule(3));
+  }
+
+  private static Schedule serverSchedule(int rounds) {
+    return new Schedule(
+        rounds,
+        List.of(Load.virtual(64)),
+        Schedule.Turns.ROTATED,
+        Duration.ofSeconds(1),
+        Duration.ofMillis(100),
+        Duration.ofMillis(800),
+        Duration.ofHours(1));
+  }
+
+  private static Benchmark of(
+      Benchmark benchmark, List<Path> jars, Figure figure, Schedule full, Schedule quick) {
     List<SubjectSpec> subjects = new ArrayList<>();
     List<Comparison> comparisons = new ArrayList<>();
     for (SubjectSpec each : benchmark.subjects()) {
@@ -88,7 +121,7 @@ public final class TwoVersions {
                 each.options(),
                 new SubjectSpec.OtherJars(jars),
                 each.databases()));
-        comparisons.add(new Comparison(each.name(), each.name() + OTHER));
+        comparisons.add(new Comparison(each.name(), each.name() + OTHER, figure));
       }
     }
     return new Benchmark(
@@ -97,8 +130,8 @@ public final class TwoVersions {
         benchmark.unit(),
         subjects,
         comparisons,
-        FULL,
-        QUICK,
+        full,
+        quick,
         List.of(
             "Each version runs in one process for all rounds: what its JIT compiler has chosen"
                 + " counts in each of them. Repeat the run before you believe a few per cent."));

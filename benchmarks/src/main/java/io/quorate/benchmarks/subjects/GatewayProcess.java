@@ -16,19 +16,8 @@ public enum GatewayProcess {
   QUORATE {
     @Override
     Command command(Path directory, int listen, int service) throws IOException {
-      Path file =
-          Files.writeString(
-              directory.resolve("gateway.yaml"),
-              """
-              listen: 127.0.0.1:%d
-              status: 127.0.0.1:0
-              services:
-                - name: bench.Greeter
-                  to: dns:///127.0.0.1:%d
-                  policy: timeout=5s, limitMin=1000
-              """
-                  .formatted(listen, service));
-      return Command.of(root().resolve("quorate"), "gateway", "--config", file);
+      return Command.of(
+          root().resolve("quorate"), "gateway", "--config", grpcConfig(directory, listen, service));
     }
   },
   /** Copies messages between a server and a channel of gRPC. */
@@ -98,20 +87,26 @@ public enum GatewayProcess {
   QUORATE_HTTP {
     @Override
     Command command(Path directory, int listen, int service) throws IOException {
-      Path file =
-          Files.writeString(
-              directory.resolve("gateway.yaml"),
-              """
-              listen: 127.0.0.1:%d
-              status: 127.0.0.1:0
-              routes:
-                - name: web
-                  to: http://127.0.0.1:%d
-              """
-                  .formatted(listen, service));
-      return Command.of(root().resolve("quorate"), "gateway", "--config", file);
+      return Command.of(
+          root().resolve("quorate"), "gateway", "--config", httpConfig(directory, listen, service));
     }
   },
+  /** Like {@link #QUORATE}, with the class path of this process. */
+  QUORATE_CLASS_PATH {
+    @Override
+    Command command(Path directory, int listen, int service) throws IOException {
+      return fromClassPath(grpcConfig(directory, listen, service));
+    }
+  },
+
+  /** Like {@link #QUORATE_HTTP}, with the class path of this process. */
+  QUORATE_HTTP_CLASS_PATH {
+    @Override
+    Command command(Path directory, int listen, int service) throws IOException {
+      return fromClassPath(httpConfig(directory, listen, service));
+    }
+  },
+
   /** The installed nginx as a reverse proxy, with keep-alive and the usual forwarding headers. */
   NGINX_HTTP {
     @Override
@@ -148,9 +143,42 @@ public enum GatewayProcess {
         switch (this) {
           case NGINX, NGINX_HTTP -> Optional.of("nginx");
           case HAPROXY -> Optional.of("haproxy");
-          case QUORATE, QUORATE_HTTP, GRPC_JAVA, VERTX, ARMERIA, SPRING -> Optional.empty();
+          default -> Optional.empty();
         };
     return program.filter(name -> Installed.find(name).isEmpty());
+  }
+
+  private static Path grpcConfig(Path directory, int listen, int service) throws IOException {
+    return Files.writeString(
+        directory.resolve("gateway.yaml"),
+        """
+              listen: 127.0.0.1:%d
+              status: 127.0.0.1:0
+              services:
+                - name: bench.Greeter
+                  to: dns:///127.0.0.1:%d
+                  policy: timeout=5s, limitMin=1000
+              """
+            .formatted(listen, service));
+  }
+
+  private static Path httpConfig(Path directory, int listen, int service) throws IOException {
+    return Files.writeString(
+        directory.resolve("gateway.yaml"),
+        """
+              listen: 127.0.0.1:%d
+              status: 127.0.0.1:0
+              routes:
+                - name: web
+                  to: http://127.0.0.1:%d
+              """
+            .formatted(listen, service));
+  }
+
+  private static Command fromClassPath(Path config) {
+    return Command.java(
+            System.getProperty("java.class.path"), "io.quorate.gateway.tool.GatewayTool")
+        .with("--config", config);
   }
 
   private static Command nginx(Path directory, String listen, int service, String location)

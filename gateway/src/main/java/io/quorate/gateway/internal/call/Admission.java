@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
+import io.quorate.gateway.internal.http.BufferBudget;
 import io.quorate.gateway.internal.http.Exchange;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -24,6 +25,7 @@ final class Admission implements Exchange.Listener {
   private final Target target;
   private final RequestMemory memory;
   private final Queue<ByteBuf> waiting = new ArrayDeque<>();
+  private final BufferBudget.Share waitingBytes;
   private boolean isComplete;
   private boolean isGone;
   private Exchange.@Nullable Listener next;
@@ -33,6 +35,7 @@ final class Admission implements Exchange.Listener {
     this.client = client;
     this.target = target;
     this.memory = memory;
+    this.waitingBytes = exchange.buffers().new Share();
   }
 
   /** Makes a call, or refuses it. */
@@ -85,6 +88,7 @@ final class Admission implements Exchange.Listener {
       begun.onData(data);
       data.release();
     }
+    waitingBytes.set(0);
     next = begun;
     if (isGone) {
       begun.onCancel();
@@ -97,6 +101,7 @@ final class Admission implements Exchange.Listener {
   public void onData(ByteBuf data) {
     if (next == null) {
       waiting.add(data.retain());
+      waitingBytes.add(data.readableBytes());
     } else {
       next.onData(data);
     }
@@ -118,6 +123,7 @@ final class Admission implements Exchange.Listener {
     }
     waiting.forEach(ByteBuf::release);
     waiting.clear();
+    waitingBytes.set(0);
   }
 
   @Override

@@ -9,13 +9,19 @@ import java.util.Optional;
  *
  * @param timeout the deadline of a call
  * @param timesStreams whether the timeout also applies to methods that are known to stream
+ * @param idleTimeout the longest silence within a request or a response
  * @param heartbeat the interval of heartbeats in a quiet JSON stream
  */
 public record CallRules(
-    Optional<Duration> timeout, boolean timesStreams, Visibility visibility, Duration heartbeat) {
+    Optional<Duration> timeout,
+    boolean timesStreams,
+    Visibility visibility,
+    Optional<Duration> idleTimeout,
+    Duration heartbeat) {
   /** No timeout, visible, and a heartbeat well within the 60 s after which most proxies give up. */
   public static final CallRules DEFAULTS =
-      new CallRules(Optional.empty(), false, Visibility.ALL, Duration.ofSeconds(10));
+      new CallRules(
+          Optional.empty(), false, Visibility.ALL, Optional.empty(), Duration.ofSeconds(10));
 
   /** The clients that can reach a method. */
   public enum Visibility {
@@ -27,5 +33,10 @@ public record CallRules(
   Optional<Duration> timeoutOf(MethodType type) {
     boolean isStream = type != MethodType.UNARY && type != MethodType.UNKNOWN;
     return isStream && !timesStreams ? Optional.empty() : timeout;
+  }
+
+  /** Returns whether a method is known to respond with a stream. */
+  static boolean streamsResponses(MethodType type) {
+    return type == MethodType.SERVER_STREAMING || type == MethodType.BIDI_STREAMING;
   }
 }

@@ -49,6 +49,10 @@ public final class Dispatcher implements Exchange.Handler {
 
   private Exchange.Listener dispatch(Exchange exchange) {
     String path = exchange.path();
+    if (path.equals("*") && exchange.method().equals("OPTIONS")) { // RFC 9110 §9.3.7
+      exchange.headers(Head.empty().status(Head.OK), true);
+      return Exchange.Listener.ANSWERED;
+    }
     CharSequence type = exchange.request().get(HttpHeaderNames.CONTENT_TYPE);
     String contentType = type == null ? "" : type.toString().toLowerCase(Locale.ROOT);
     return contentType.startsWith(GRPC) ? grpc(exchange, contentType, path) : json(exchange, path);

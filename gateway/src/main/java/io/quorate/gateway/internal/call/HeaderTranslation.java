@@ -46,6 +46,7 @@ final class HeaderTranslation {
   private static final Metadata.Key<String> COOKIE = key("cookie");
   private static final Metadata.Key<String> FORWARDED = key("forwarded");
   private static final Metadata.Key<String> HOST = key("x-forwarded-host");
+  private static final Metadata.Key<String> PORT = key("x-forwarded-port");
   private static final Metadata.Key<String> SCHEME = key("x-forwarded-proto");
   private static final Metadata.Key<String> USER_AGENT = key("x-forwarded-user-agent");
   private static final Metadata.Key<String> VIA = key("via");
@@ -129,6 +130,7 @@ final class HeaderTranslation {
         FORWARDED, client instanceof Inet6Address ? "for=\"[" + address + "]\"" : "for=" + address);
     metadata.put(VIA, exchange.version() + " quorate");
     metadata.put(SCHEME, exchange.scheme().toString());
+    metadata.put(PORT, exchange.port());
     CharSequence host = exchange.host();
     if (host != null) {
       metadata.put(HOST, PercentText.ofHeader(host.toString()));

@@ -11,6 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.AsciiString;
 import io.quorate.gateway.internal.http.Exchange;
+import io.quorate.gateway.internal.http.IdleTimer;
 import io.quorate.gateway.internal.status.GrpcTimeout;
 import io.quorate.resilience.Importance;
 import io.quorate.resilience.PolicyInterceptor;
@@ -37,7 +38,10 @@ final class Relay extends ClientCall.Listener<byte[]>
   private final Target target;
   private final Metadata headers;
   private final RequestMemory.Share memory;
+  private final CallBuffers buffers;
   private @Nullable Future<?> deadlineTimer;
+  private @Nullable IdleTimer idleTimer;
+  private boolean hasResponse;
   private boolean hasMessage;
   private boolean isRequestComplete;
 
@@ -68,6 +72,7 @@ final class Relay extends ClientCall.Listener<byte[]>
     this.target = target;
     this.headers = headers;
     this.memory = memory.new Share();
+    this.buffers = new CallBuffers(exchange, target.method().getType());
   }
 
   /**
@@ -87,7 +92,16 @@ final class Relay extends ClientCall.Listener<byte[]>
   }
 
   private void start() {
-    CallOptions options = withDeadline(CallOptions.DEFAULT.withExecutor(this));
+    buffers.admit();
+    Duration idle = target.rules().idleTimeout().orElse(null);
+    if (idle != null) {
+      idleTimer = new IdleTimer(exchange.eventLoop(), idle, this::expectsData, this::expireIdle);
+    }
+    CallOptions options =
+        withDeadline(
+            CallOptions.DEFAULT
+                .withExecutor(this)
+                .withStreamTracerFactory(new CallBuffers.Tracers(this::onPartialMessage)));
     Optional<Importance> importance = target.backend().guard().importance();
     if (importance.isPresent()) {
       options = options.withOption(PolicyInterceptor.IMPORTANCE, importance.get());
@@ -129,8 +143,47 @@ final class Relay extends ClientCall.Listener<byte[]>
   /** Once the request is complete, gRPC reports the expiry, so that a policy sees a timeout. */
   private void expireUpload() {
     if (!isOver && !isRequestComplete) {
-      fail(Status.DEADLINE_EXCEEDED.withDescription("the route's timeout has passed"), null);
+      fail(
+          exchange.isClientSlower() && !hasResponse
+              ? slowBody().getStatus()
+              : Status.DEADLINE_EXCEEDED.withDescription("the route's timeout has passed"),
+          null);
     }
+  }
+
+  /**
+   * The wait for a single response is left to the timeout, and that for a slow reader to the
+   * server.
+   */
+  private boolean expectsData() {
+    return !isHeld
+        && (hasResponse
+            || !isRequestComplete
+            || CallRules.streamsResponses(target.method().getType()));
+  }
+
+  private void expireIdle() {
+    fail(
+        exchange.isWaitingForBody() && !hasResponse
+            ? slowBody().getStatus()
+            : Status.DEADLINE_EXCEEDED.withDescription("the route's idle timeout has passed"),
+        null);
+  }
+
+  private void progress() {
+    if (idleTimer != null) {
+      idleTimer.progress();
+    }
+  }
+
+  private void onPartialMessage(long bytes) {
+    execute(
+        () ->
+            guarded(
+                () -> {
+                  progress();
+                  buffers.onPartialMessage(bytes);
+                }));
   }
 
   private Optional<Duration> timeout() {
@@ -182,6 +235,10 @@ final class Relay extends ClientCall.Listener<byte[]>
   private void finish() {
     isOver = true;
     memory.keep(0);
+    buffers.release();
+    if (idleTimer != null) {
+      idleTimer.cancel();
+    }
     if (deadlineTimer != null) {
       deadlineTimer.cancel(false);
     }
@@ -211,8 +268,10 @@ final class Relay extends ClientCall.Listener<byte[]>
     unconsumed += bytes;
     guarded(
         () -> {
+          progress();
           reserve(bytes);
           client.read(data, this);
+          buffers.holdRequest(memory.uncounted());
         });
     // gRPC does not tell calls with one message when there is room: the limit of messages bounds
     // them.
@@ -251,14 +310,18 @@ final class Relay extends ClientCall.Listener<byte[]>
         .asRuntimeException();
   }
 
+  private static StatusRuntimeException slowBody() {
+    return HttpRefusal.of(
+        408, Status.DEADLINE_EXCEEDED, "the body arrives too slowly (expected: its end)");
+  }
+
   /** A client that streams may rest between its messages. */
   @Override
   public void onStall() {
     guarded(
         () -> {
           if (takesOneMessage() || (unconsumed == 0 && memory.isCounted())) {
-            throw HttpRefusal.of(
-                408, Status.DEADLINE_EXCEEDED, "the body arrives too slowly (expected: its end)");
+            throw slowBody();
           }
         });
   }
@@ -289,6 +352,7 @@ final class Relay extends ClientCall.Listener<byte[]>
   public void onWritable() {
     if (isHeld) {
       isHeld = false;
+      buffers.onClientWritable();
       call().request(1);
     }
   }
@@ -297,6 +361,7 @@ final class Relay extends ClientCall.Listener<byte[]>
   public void onReady() {
     if (!takesOneMessage()) {
       memory.keep(partBytes); // Complete messages have left. A single one stays, for retries.
+      buffers.holdRequest(memory.uncounted());
     }
     int bytes = unconsumed;
     unconsumed = 0;
@@ -305,16 +370,24 @@ final class Relay extends ClientCall.Listener<byte[]>
 
   @Override
   public void onHeaders(Metadata headers) {
+    hasResponse = true;
+    progress();
     guarded(() -> client.begin(headers));
   }
 
   @Override
   public void onMessage(byte[] message) {
-    guarded(() -> client.message(message));
+    progress();
+    guarded(
+        () -> {
+          buffers.onMessage(message.length);
+          client.message(message);
+        });
     if (exchange.isWritable()) {
       call().request(1);
     } else {
       isHeld = true;
+      guarded(buffers::onClientBlocked);
     }
   }
 

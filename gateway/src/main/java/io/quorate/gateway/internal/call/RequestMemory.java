@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * message. So the only large request may exceed the limit, up to a quarter of the heap.
  */
 public final class RequestMemory {
-  /** What each call may hold without being counted; flow control buffers as much anyway. */
+  /** The first bytes of each call, which count as transport buffers instead. */
   private static final int FREE_BYTES = 64 << 10;
 
   private static final long ALONE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
@@ -48,6 +48,10 @@ public final class RequestMemory {
       if (counted() < before) {
         usedBytes.addAndGet(counted() - before);
       }
+    }
+
+    long uncounted() {
+      return Math.min(bytes, FREE_BYTES);
     }
 
     boolean isCounted() {

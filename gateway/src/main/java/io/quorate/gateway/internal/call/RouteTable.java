@@ -110,6 +110,11 @@ public final class RouteTable {
       return this;
     }
 
+    /** Adds a line to the description of the service that was added last. */
+    public void describe(String line) {
+      lines.add(line);
+    }
+
     /** Sets the handler for requests that no service takes; it returns null to decline one. */
     public Builder fallback(
         Function<Exchange, Exchange.@Nullable Listener> handler, List<String> description) {
@@ -196,6 +201,24 @@ public final class RouteTable {
 
   Function<Exchange, Exchange.@Nullable Listener> fallback() {
     return fallback;
+  }
+
+  /**
+   * Offers a CORS preflight to the HTTP routes; returns null if the request that it announces is
+   * not theirs.
+   */
+  public Exchange.@Nullable Listener forwardPreflight(Exchange exchange) {
+    String method = String.valueOf(exchange.request().get("access-control-request-method"));
+    Target grpc = method(exchange.path());
+    try {
+      if ((grpc != null && !grpc.route().equals(ANY_SERVICE))
+          || match(method, exchange.path()) instanceof PathMatcher.Found) {
+        return null;
+      }
+    } catch (IllegalArgumentException malformed) {
+      // Only an HTTP route can serve such a path.
+    }
+    return fallback.apply(exchange);
   }
 
   /** Services whose rules are not known yet. */

@@ -1,7 +1,5 @@
 package io.quorate.gateway.internal.config;
 
-import static java.util.Objects.requireNonNull;
-
 import io.quorate.gateway.internal.docs.DocsPages;
 import io.quorate.gateway.internal.edge.Cors;
 import io.quorate.gateway.internal.edge.Edge;
@@ -13,9 +11,8 @@ import io.quorate.gateway.internal.http.TlsFiles;
 import io.quorate.gateway.internal.http.TlsIdentity;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -30,8 +27,6 @@ final class EdgeFields {
 
   private static final int PORT = 8080;
   private static final Pattern SIZE = Pattern.compile("(\\d{1,4})(KiB|MiB)");
-  private static final Pattern TIME = Pattern.compile("(\\d{1,4})(s|min|h)");
-  private static final Map<String, Integer> SECONDS = Map.of("s", 1, "min", 60, "h", 3_600);
 
   private EdgeFields() {}
 
@@ -68,7 +63,7 @@ final class EdgeFields {
 
   private static Optional<DocsPages.Config> docs(YamlValue value, Callers callers) {
     if (!value.isMapping()) {
-      return Set.of("none", "false").contains(value.text())
+      return Set.of("none", "false").contains(value.text().toLowerCase(Locale.ROOT))
           ? Optional.empty()
           : Optional.of(value.parse(DocsPages.Config::open));
     }
@@ -108,19 +103,28 @@ final class EdgeFields {
   }
 
   private static Proxies.Config proxies(YamlValue value) {
-    YamlFields fields = value.fields("addresses", "header");
+    YamlFields fields = value.fields("addresses", "header", "trust");
     List<YamlValue> addresses = fields.required("addresses").items();
     addresses.forEach(each -> each.parse(Proxies::network));
     YamlValue header = fields.required("header");
     if (!Proxies.HEADERS.contains(header.text())) {
       throw header.wrong("the one that they set: " + String.join(" or ", Proxies.HEADERS));
     }
-    return new Proxies.Config(addresses.stream().map(YamlValue::text).toList(), header.text());
+    return new Proxies.Config(
+        addresses.stream().map(YamlValue::text).toList(),
+        header.text(),
+        fields
+            .optional("trust")
+            .map(
+                trust ->
+                    trust.items().stream()
+                        .map(each -> each.parse(Proxies::trustedHeader))
+                        .collect(Collectors.toSet())));
   }
 
   private static HttpLimits limits(YamlValue value) {
     YamlFields fields =
-        value.fields("message", "headers", "streams", "idle", "memory", "connections");
+        value.fields("message", "headers", "streams", "idle", "memory", "buffers", "connections");
     HttpLimits limits = HttpLimits.defaults();
     int messageBytes =
         fields.parse("message", text -> bytes(text, 1 << 30)).orElse(limits.messageBytes());
@@ -131,11 +135,18 @@ final class EdgeFields {
     if (memoryBytes < messageBytes) {
       throw fields.required("memory").wrong("room for the largest message");
     }
+    long bufferBytes =
+        fields
+            .parse("buffers", text -> (long) bytes(text, Integer.MAX_VALUE))
+            .orElse(limits.bufferBytes());
+    if (bufferBytes < 1 << 20 && fields.has("buffers")) {
+      throw fields.required("buffers").wrong("at least 1MiB");
+    }
     return new HttpLimits(
         fields.parse("headers", text -> bytes(text, 1 << 20)).orElse(limits.headerBytes()),
         fields.parse("streams", EdgeFields::count).orElse(limits.streams()),
-        limits.windowBytes(),
-        fields.parse("idle", EdgeFields::time).orElse(limits.idle()),
+        bufferBytes,
+        fields.parse("idle", RouteFields::duration).orElse(limits.idle()),
         messageBytes,
         memoryBytes,
         fields.parse("connections", EdgeFields::count).orElse(limits.connections()));
@@ -159,19 +170,5 @@ final class EdgeFields {
       throw new IllegalArgumentException("\"%s\" (expected: 1 to 999999)".formatted(text));
     }
     return Integer.parseInt(text);
-  }
-
-  static Duration time(String text) {
-    Matcher parts = TIME.matcher(text);
-    long seconds =
-        parts.matches()
-            ? Long.parseLong(parts.group(1))
-                * requireNonNull(SECONDS.get(parts.group(2)), "seconds")
-            : 0;
-    if (seconds < 1) {
-      throw new IllegalArgumentException(
-          "\"%s\" (expected: a time such as 30s, 5min or 1h)".formatted(text));
-    }
-    return Duration.ofSeconds(seconds);
   }
 }

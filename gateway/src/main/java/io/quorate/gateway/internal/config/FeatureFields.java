@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /** Reads the keys {@code gzip}, {@code request_id}, {@code json} and {@code grpc}. */
 final class FeatureFields {
   /** An id in one of these would replace credentials or trace context, or write them to the log. */
-  private static final Set<String> RESERVED =
+  static final Set<String> RESERVED =
       Set.of("authorization", "cookie", "set-cookie", "x-api-key", "traceparent", "tracestate");
 
   private FeatureFields() {}

@@ -41,7 +41,7 @@ public final class FileGateway implements AutoCloseable {
     this.meters = meters;
     this.routes = routes;
     this.memory = new RequestMemory(edge.limits().memoryBytes());
-    this.server = edge.start(this::handle);
+    this.server = edge.start(meters, this::handle);
     if (status != null) {
       status.serving(true);
     }

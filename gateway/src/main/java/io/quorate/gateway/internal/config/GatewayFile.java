@@ -62,12 +62,21 @@ public record GatewayFile(
     List<String> warnings = new ArrayList<>(root.placeholders());
     List<ServiceRoute> grpc =
         ServiceFields.read(fields.items("services"), callers, etcd.isPresent(), warnings);
+    Edge edge = EdgeFields.read(fields, callers);
+    List<HttpRoute> http =
+        HttpRouteFields.read(fields.items("routes"), callers, etcd.isPresent(), warnings);
+    if (edge.proxies().filter(proxies -> proxies.trust().isEmpty()).isPresent()
+        && http.stream().anyMatch(route -> !route.hosts().contains(HttpRoute.ANY))) {
+      warnings.add(
+          fields.required("proxies").place()
+              + "proxies: no trust, so a forwarded host selects the route, and clients can choose it unless the proxy replaces it (expected: what the proxy sets, such as trust: [proto])");
+    }
     return new GatewayFile(
-        EdgeFields.read(fields, callers),
+        edge,
         etcd,
         FeatureFields.json(fields),
         grpc,
-        HttpRouteFields.read(fields.items("routes"), callers, etcd.isPresent(), warnings),
+        http,
         FeatureFields.builtin(
             fields, grpc.stream().map(ServiceRoute::name).collect(Collectors.toSet()), callers),
         List.copyOf(warnings));

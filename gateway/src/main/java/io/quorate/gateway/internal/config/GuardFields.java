@@ -1,10 +1,15 @@
 package io.quorate.gateway.internal.config;
 
+import io.grpc.Metadata;
+import io.quorate.gateway.internal.call.HeaderRules;
 import io.quorate.gateway.internal.guard.Caller;
 import io.quorate.gateway.internal.guard.Callers;
+import io.quorate.gateway.internal.guard.ClaimHeaders;
 import io.quorate.gateway.internal.guard.GuardRules;
 import io.quorate.gateway.internal.guard.Rate;
 import io.quorate.gateway.internal.guard.TokenIssuer;
+import io.quorate.gateway.internal.http.ProxyHeaders;
+import io.quorate.gateway.internal.proxy.HttpRoute;
 import io.quorate.resilience.Importance;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,7 +26,7 @@ final class GuardFields {
   private GuardFields() {}
 
   static Callers callers(YamlValue value) {
-    YamlFields fields = value.fields("tokens", "keys");
+    YamlFields fields = value.fields("tokens", "keys", "cookie", "claims");
     Map<String, Caller> owners = new HashMap<>();
     for (YamlValue each : fields.items("keys")) {
       YamlFields key = each.fields("name", "sha256", "scopes");
@@ -32,7 +37,34 @@ final class GuardFields {
       }
     }
     List<TokenIssuer> issuers = issuers(fields.items("tokens"));
-    return new Callers(true, issuers, Map.copyOf(owners));
+    for (String name : List.of("cookie", "claims")) {
+      if (issuers.isEmpty() && fields.has(name)) {
+        throw fields.required(name).problem(name + " without tokens", "callers.tokens: an issuer");
+      }
+    }
+    return new Callers(
+        true,
+        issuers,
+        Map.copyOf(owners),
+        fields
+            .optional("cookie")
+            .map(each -> each.matching("[\\w!#$%&'*+.^`|~-]+", "the name of a cookie")),
+        fields
+            .optional("claims")
+            .map(each -> new ClaimHeaders(each.entries(GuardFields::claimHeader, claim -> claim)))
+            .orElse(ClaimHeaders.NONE));
+  }
+
+  private static Metadata.Key<String> claimHeader(String text) {
+    String name = text.toLowerCase(Locale.ROOT);
+    if (!name.matches("[a-z0-9-]+")
+        || FeatureFields.RESERVED.contains(name)
+        || ProxyHeaders.includes(HttpRoute.headerName(name))) {
+      throw new IllegalArgumentException(
+          "\"%s\" (expected: a header with no other purpose, in letters, digits and hyphens, such as x-user-email)"
+              .formatted(text));
+    }
+    return HeaderRules.key(name);
   }
 
   private static String sha256(String text) {

@@ -78,6 +78,7 @@ final class HttpRouteFields {
             "host",
             "to",
             "strip_prefix",
+            "replace_prefix",
             "tls",
             "headers",
             "canary",
@@ -91,6 +92,9 @@ final class HttpRouteFields {
     RouteFields.warnIfNoTimeout(name.text(), fields, warnings);
     RequestPath path =
         fields.parse("path", RequestPath::prefix).orElseGet(() -> RequestPath.prefix("/"));
+    if (fields.has("replace_prefix") && fields.flag("strip_prefix", false)) {
+      throw value.problem("strip_prefix with replace_prefix", "only one of them");
+    }
     Optional<UpstreamTls> tls = fields.optional("tls").map(UpstreamTls::read);
     Function<YamlValue, HttpTarget> targets = to -> target(to, tls.isPresent());
     return new HttpRoute(
@@ -98,6 +102,7 @@ final class HttpRouteFields {
         fields.optional("host").map(HttpRouteFields::hosts).orElse(List.of(HttpRoute.ANY)),
         path,
         fields.flag("strip_prefix", false) && !path.literal().isEmpty(),
+        fields.parse("replace_prefix", RequestPath::prefix),
         targets.apply(fields.required("to")),
         () -> tls.map(UpstreamTls::load).orElse(ClientTls.DEFAULTS),
         RouteFields.edits(fields, "request", HttpRoute::headerName),

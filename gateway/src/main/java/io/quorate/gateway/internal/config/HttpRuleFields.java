@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -38,7 +39,8 @@ final class HttpRuleFields {
             HttpRoute.ANY,
             GuardFields.rules("route " + name, fields, callers),
             RouteFields.policy(fields),
-            RouteFields.timeout(fields),
+            RouteFields.timeout(fields, "timeout", Optional.empty()),
+            RouteFields.timeout(fields, "idle_timeout", Optional.empty()),
             false);
     List<Written> written = new ArrayList<>();
     Set<String> methods = new LinkedHashSet<>(List.of(HttpRoute.ANY, "HEAD"));
@@ -107,7 +109,8 @@ final class HttpRuleFields {
         method,
         GuardFields.within(outer.guard(), name, rule.fields),
         RouteFields.policy(rule.fields).or(outer::policy),
-        rule.fields.has("timeout") ? RouteFields.timeout(rule.fields) : outer.timeout(),
+        RouteFields.timeout(rule.fields, "timeout", outer.timeout()),
+        RouteFields.timeout(rule.fields, "idle_timeout", outer.idleTimeout()),
         rule.fields.flag("hidden", outer.isHidden()));
   }
 }

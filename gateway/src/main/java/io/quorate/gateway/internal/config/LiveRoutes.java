@@ -208,6 +208,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
         checkMethods(route, descriptor, isNew);
         checked(route, () -> routes.add(descriptor, backend, route.rules()));
       }
+      route.methods().forEach(rule -> routes.describe(rule.line()));
     }
     return routes;
   }

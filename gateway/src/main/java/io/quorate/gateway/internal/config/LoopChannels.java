@@ -12,18 +12,20 @@ import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.quorate.gateway.internal.call.Backend;
 import io.quorate.gateway.internal.call.ClientDeadline;
+import io.quorate.gateway.internal.http.BufferBudget;
 import io.quorate.gateway.internal.http.Exchange;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way to a service, with connections for each event loop that has clients: a call needs no
  * other thread than that of its client. Knows how many calls there are.
  */
 final class LoopChannels extends Channel {
-  private final Function<EventLoop, ManagedChannel> open;
+  private final BiFunction<EventLoop, @Nullable BufferBudget, ManagedChannel> open;
   private final Map<EventLoop, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final EventLoop control;
   private final String authority;
@@ -35,10 +37,11 @@ final class LoopChannels extends Channel {
    * @param open opens one on an event loop
    * @param control the event loop for calls that no client has made
    */
-  LoopChannels(Function<EventLoop, ManagedChannel> open, EventLoop control) {
+  LoopChannels(
+      BiFunction<EventLoop, @Nullable BufferBudget, ManagedChannel> open, EventLoop control) {
     this.open = open;
     // At once, so that a wrong target is refused before a call needs it.
-    authority = on(control).authority();
+    authority = on(control, null).authority();
     this.control = control;
   }
 
@@ -46,8 +49,8 @@ final class LoopChannels extends Channel {
     return inFlight.get();
   }
 
-  private ManagedChannel on(EventLoop loop) {
-    return channels.computeIfAbsent(loop, open);
+  private ManagedChannel on(EventLoop loop, @Nullable BufferBudget budget) {
+    return channels.computeIfAbsent(loop, missing -> open.apply(loop, budget));
   }
 
   /** Makes the connections that wait in backoff try again now. */
@@ -71,7 +74,8 @@ final class LoopChannels extends Channel {
   @Override
   public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
     Exchange exchange = Backend.exchange(options);
-    ManagedChannel channel = on(exchange == null ? control : exchange.eventLoop());
+    ManagedChannel channel =
+        exchange == null ? on(control, null) : on(exchange.eventLoop(), exchange.buffers());
     return new SimpleForwardingClientCall<>(
         channel.newCall(method, ClientDeadline.hidden(options))) {
       @Override

@@ -65,14 +65,28 @@ record MethodRule(
 
   private static CallRules calls(YamlFields fields, CallRules service) {
     return new CallRules(
-        fields.has("timeout") ? RouteFields.timeout(fields) : service.timeout(),
+        RouteFields.timeout(fields, "timeout", service.timeout()),
         fields.has("timeout"),
-        switch (fields.text("hidden").orElse("false")) {
+        switch (fields.text("hidden").orElse("false").toLowerCase(Locale.ROOT)) {
           case "false" -> Visibility.ALL;
           case "grpc" -> Visibility.JSON_ONLY;
           case "true" -> Visibility.NONE;
           default -> throw fields.required("hidden").wrong("true, false or grpc");
         },
+        RouteFields.timeout(fields, "idle_timeout", service.idleTimeout()),
         service.heartbeat());
+  }
+
+  /** Describes the rule for people. */
+  String line() {
+    String access = guard.describe(calls.timeout(), policy.isPresent());
+    return "  rule "
+        + method
+        + ": "
+        + switch (calls.visibility()) {
+          case ALL -> access;
+          case JSON_ONLY -> access + ", hidden from gRPC";
+          case NONE -> "hidden";
+        };
   }
 }

@@ -4,26 +4,25 @@ import io.quorate.gateway.internal.call.Canary;
 import io.quorate.gateway.internal.call.HeaderRules;
 import io.quorate.gateway.internal.http.HeaderEdits;
 import io.quorate.resilience.PolicyConfig;
+import io.quorate.resilience.internal.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Parses the fields that gRPC routes, HTTP routes and their rules have in common. */
 final class RouteFields {
-  private static final Pattern TIME = Pattern.compile("([1-9]\\d{0,5})(ms|s|min|h)");
+  private static final Duration DURATION_MAX = Duration.ofHours(1_000_000);
 
   private RouteFields() {}
 
   /** Returns the fields of a route or a rule: the given ones, and those that all of them have. */
   static YamlFields of(YamlValue value, String... own) {
     return value.fields(
-        Stream.of(List.of(own), List.of("timeout", "policy"), GuardFields.NAMES)
+        Stream.of(List.of(own), List.of("timeout", "idle_timeout", "policy"), GuardFields.NAMES)
             .flatMap(List::stream)
             .toArray(String[]::new));
   }
@@ -39,27 +38,24 @@ final class RouteFields {
     }
   }
 
-  /** Reads {@code timeout}, which is a duration or {@code none}. */
-  static Optional<Duration> timeout(YamlFields fields) {
-    return fields
-        .optional("timeout")
-        .filter(value -> !value.text().equals("none"))
-        .map(value -> value.parse(RouteFields::duration));
+  /** Reads a timeout, which is a duration or {@code none}. */
+  static Optional<Duration> timeout(YamlFields fields, String name, Optional<Duration> inherited) {
+    return fields.has(name)
+        ? fields
+            .optional(name)
+            .filter(value -> !value.text().equals("none"))
+            .map(value -> value.parse(RouteFields::duration))
+        : inherited;
   }
 
   static Duration duration(String text) {
-    Matcher parts = TIME.matcher(text);
-    if (!parts.matches()) {
-      throw new IllegalArgumentException(
-          "\"%s\" (expected: a time such as 250ms, 5s, 2min or 1h)".formatted(text));
-    }
-    long amount = Long.parseLong(parts.group(1));
-    return switch (parts.group(2)) {
-      case "ms" -> Duration.ofMillis(amount);
-      case "s" -> Duration.ofSeconds(amount);
-      case "min" -> Duration.ofMinutes(amount);
-      default -> Duration.ofHours(amount);
-    };
+    return DurationText.parse(text)
+        .filter(each -> each.toMillis() > 0 && each.compareTo(DURATION_MAX) < 0)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "\"%s\" (expected: %s, from 1ms to 999999h)"
+                        .formatted(text, DurationText.EXPECTED)));
   }
 
   static Optional<PolicyConfig> policy(YamlFields fields) {

@@ -97,9 +97,10 @@ final class ServiceFields {
 
   private static CallRules calls(YamlFields fields) {
     return new CallRules(
-        RouteFields.timeout(fields),
+        RouteFields.timeout(fields, "timeout", Optional.empty()),
         false,
         CallRules.Visibility.ALL,
+        RouteFields.timeout(fields, "idle_timeout", Optional.empty()),
         fields.parse("heartbeat", RouteFields::duration).orElse(CallRules.DEFAULTS.heartbeat()));
   }
 

@@ -3,6 +3,7 @@ package io.quorate.gateway.internal.config;
 import static java.util.Objects.requireNonNull;
 
 import io.grpc.Channel;
+import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -12,8 +13,11 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.quorate.core.time.Timers;
 import io.quorate.gateway.internal.call.ClientDeadline;
+import io.quorate.gateway.internal.call.EndpointCalls;
 import io.quorate.gateway.internal.call.UpstreamErrors;
+import io.quorate.gateway.internal.http.BufferBudget;
 import io.quorate.gateway.internal.http.ClientTls;
+import io.quorate.gateway.internal.http.HttpLimits;
 import io.quorate.gateway.internal.http.Sockets;
 import io.quorate.registry.Registry;
 import io.quorate.registry.grpc.RegistryNameResolverProvider;
@@ -26,6 +30,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,14 +45,14 @@ final class Upstreams implements AutoCloseable {
   /**
    * What makes a channel different from another one.
    *
-   * @param messageBytes the largest answer
+   * @param limits determine the largest response and the flow-control window
    */
   record Way(
       String target,
       Optional<PolicyConfig> policy,
       Optional<ClientTls> tls,
       Optional<RegistryAccess> etcd,
-      int messageBytes) {
+      HttpLimits limits) {
     /** The generated one builds method handles for all components, which delays the start. */
     @Override
     public int hashCode() {
@@ -62,12 +67,12 @@ final class Upstreams implements AutoCloseable {
           policy,
           route.tls().map(UpstreamTls::load),
           usesRegistry ? file.etcd().map(RegistryAccess::load) : Optional.empty(),
-          file.edge().limits().messageBytes());
+          file.edge().limits());
     }
   }
 
-  /** What a service can send ahead of a client that reads slowly. gRPC's own grows to 8 MiB. */
-  private static final int WINDOW_BYTES = 256 << 10;
+  private static final String BREAKER = "quorate_breaker";
+  private static final String SUBSETTING = "random_subsetting_experimental";
 
   /** Longer than a call can wait for the keys of an issuer before it begins. */
   private static final Duration MOMENT = Duration.ofSeconds(30);
@@ -136,20 +141,26 @@ final class Upstreams implements AutoCloseable {
     Optional<Policy> policy = way.policy().map(config -> Policy.of(way.target(), config));
     policy.ifPresent(each -> PolicyMeters.report(each, meters));
     Registry registry = way.etcd().map(this::registry).orElse(null);
-    return new LoopChannels(loop -> open(way, policy, registry, loop), control.next());
+    EndpointCalls calls = new EndpointCalls(way.target(), policy.orElse(null));
+    return new LoopChannels(
+        (loop, budget) -> open(way, calls, registry, loop, budget), control.next());
   }
 
   private static ManagedChannel open(
-      Way way, Optional<Policy> policy, @Nullable Registry registry, EventLoop loop) {
+      Way way,
+      EndpointCalls calls,
+      @Nullable Registry registry,
+      EventLoop loop,
+      @Nullable BufferBudget budget) {
     boolean isList = AddressList.isTarget(way.target());
     String target = isList ? AddressList.URI_FOR_GRPC : way.target();
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(target)
-            .intercept(new ClientDeadline.Restoring())
+            .intercept(new ClientDeadline.Restoring(), UpstreamErrors.SIZE_IS_NO_FAILURE, calls)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-            .flowControlWindow(WINDOW_BYTES)
+            .flowControlWindow(BufferBudget.serviceWindow(way.limits().bufferBytes()))
             .maxInboundMetadataSize(METADATA_BYTES_MAX)
-            .maxInboundMessageSize(way.messageBytes());
+            .maxInboundMessageSize(way.limits().messageBytes());
     way.tls()
         .map(tls -> tls.context(GrpcSslContexts.forClient()))
         .ifPresentOrElse(builder::sslContext, builder::usePlaintext);
@@ -157,16 +168,32 @@ final class Upstreams implements AutoCloseable {
     if (isList) {
       new AddressList(way.target()).installIn(builder);
     }
-    if (policy.isPresent()) {
-      builder.intercept(UpstreamErrors.SIZE_IS_NO_FAILURE);
+    if (way.policy().isPresent()) {
+      builder.maxRetryAttempts(1).maxHedgedAttempts(1); // The policy retries.
     }
-    Sockets.connectOn(loop, builder);
+    Sockets.connectOn(loop, budget, builder);
     if (registry != null) {
       builder.setNameResolverArg(RegistryNameResolverProvider.REGISTRY, registry);
+      builder.setNameResolverArg(RegistryNameResolverProvider.SERVICE_CONFIG, balancing(registry));
     } else {
-      builder.defaultLoadBalancingPolicy("round_robin");
+      builder.defaultLoadBalancingPolicy(BREAKER);
     }
-    return policy.map(each -> each.channel(builder)).orElseGet(builder::build);
+    return builder.build();
+  }
+
+  /**
+   * Returns the registry's usual load balancing, with {@link #BREAKER} in place of outlier
+   * detection.
+   */
+  private static Map<String, ?> balancing(Registry registry) {
+    Map<String, String> zone =
+        Map.of("zone", Objects.requireNonNullElse(registry.config().zone(), ""));
+    Map<String, ?> policy =
+        Map.of(BREAKER, Map.of("childPolicy", List.of(Map.of("registry_least_loaded", zone))));
+    if (LoadBalancerRegistry.getDefaultRegistry().getProvider(SUBSETTING) != null) {
+      policy = Map.of(SUBSETTING, Map.of("subsetSize", 50.0, "childPolicy", List.of(policy)));
+    }
+    return Map.of("loadBalancingConfig", List.of(policy));
   }
 
   /**

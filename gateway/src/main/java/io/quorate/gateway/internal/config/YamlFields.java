@@ -1,6 +1,7 @@
 package io.quorate.gateway.internal.config;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -39,7 +40,7 @@ record YamlFields(YamlValue mapping, Map<String, YamlValue> values) {
   }
 
   boolean flag(String name, boolean byDefault) {
-    return switch (text(name).orElse(Boolean.toString(byDefault))) {
+    return switch (text(name).orElse(Boolean.toString(byDefault)).toLowerCase(Locale.ROOT)) {
       case "true" -> true;
       case "false" -> false;
       default -> throw required(name).wrong("true or false");

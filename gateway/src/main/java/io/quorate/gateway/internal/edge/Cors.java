@@ -19,6 +19,7 @@ import io.quorate.gateway.internal.http.Exchange;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -77,8 +78,18 @@ public final class Cors implements Exchange.Handler {
   private final List<Pattern> subdomains;
   private final Exchange.Handler next;
 
-  /** Wraps the next handler. */
-  public Cors(Config config, Exchange.Handler next) {
+  private final Function<Exchange, Exchange.@Nullable Listener> upstream;
+
+  /**
+   * Wraps the next handler.
+   *
+   * @param upstream forwards a preflight request, or returns null if no upstream can answer it
+   */
+  public Cors(
+      Config config,
+      Exchange.Handler next,
+      Function<Exchange, Exchange.@Nullable Listener> upstream) {
+    this.upstream = upstream;
     this.config = config;
     this.subdomains =
         config.origins.stream()
@@ -112,15 +123,46 @@ public final class Cors implements Exchange.Handler {
     CharSequence sent = request.get(ORIGIN);
     CharSequence origin = sent != null && isAllowed(sent.toString()) ? sent : null;
     CharSequence method = origin == null ? null : request.get(ACCESS_CONTROL_REQUEST_METHOD);
-    if (method != null && exchange.method().equals("OPTIONS")) {
-      Http2Headers response = apply(new DefaultHttp2Headers().status("204"), origin);
-      response.set(ACCESS_CONTROL_ALLOW_METHODS, method).set(ACCESS_CONTROL_MAX_AGE, DAY_SECONDS);
-      response.add(ACCESS_CONTROL_ALLOW_HEADERS, request.getAll(ACCESS_CONTROL_REQUEST_HEADERS));
-      exchange.headers(response, true);
-      return Exchange.Listener.ANSWERED;
+    if (method != null && exchange.method().equals("OPTIONS") && exchange.isValid()) {
+      return preflight(exchange, origin, method);
+    }
+    if (origin != null && config.allowsCredentials()) {
+      exchange.trustOrigin();
     }
     ResponseFilter.editHeaders(exchange, headers -> apply(headers, origin));
     return next.handle(exchange);
+  }
+
+  /**
+   * Answers a preflight request. If the upstream decides on credentials, it gets the request first:
+   * allowing them in its place would let pages send cookies to a service that never expected them.
+   */
+  private Exchange.Listener preflight(
+      Exchange exchange, @Nullable CharSequence origin, CharSequence method) {
+    List<CharSequence> names = exchange.request().getAll(ACCESS_CONTROL_REQUEST_HEADERS);
+    ResponseFilter.editHeaders(
+        exchange,
+        response -> {
+          String status = response.status().toString();
+          List<CharSequence> credentials = response.getAll(ACCESS_CONTROL_ALLOW_CREDENTIALS);
+          apply(
+              response.clear().status("204").add(ACCESS_CONTROL_ALLOW_CREDENTIALS, credentials),
+              origin);
+          response
+              .set(ACCESS_CONTROL_ALLOW_METHODS, method)
+              .add(ACCESS_CONTROL_ALLOW_HEADERS, names);
+          // The result of an outage must not be cached.
+          if (!status.matches("429|50[0234]")) {
+            response.set(ACCESS_CONTROL_MAX_AGE, DAY_SECONDS);
+          }
+        });
+    Exchange.Listener asked =
+        config.credentials == Credentials.OF_UPSTREAM ? upstream.apply(exchange) : null;
+    if (asked != null) {
+      return asked;
+    }
+    exchange.headers(new DefaultHttp2Headers().status("204"), true);
+    return Exchange.Listener.ANSWERED;
   }
 
   private boolean isAllowed(String origin) {
@@ -136,7 +178,7 @@ public final class Cors implements Exchange.Handler {
                 && headers.contains(ACCESS_CONTROL_ALLOW_CREDENTIALS, "true", false));
     RESPONSE_HEADERS.forEach(headers::remove);
     if (origin != null) {
-      headers.set(ACCESS_CONTROL_EXPOSE_HEADERS, exposed(headers));
+      headers.set(ACCESS_CONTROL_EXPOSE_HEADERS, exposed(headers, allowsCredentials));
       headers.set(ACCESS_CONTROL_ALLOW_ORIGIN, origin);
       if (allowsCredentials) {
         headers.set(ACCESS_CONTROL_ALLOW_CREDENTIALS, "true");
@@ -147,8 +189,8 @@ public final class Cors implements Exchange.Handler {
   }
 
   /** For a request with credentials, browsers take {@code *} as a literal header name. */
-  private String exposed(Http2Headers headers) {
-    if (!config.allowsCredentials()) {
+  private static String exposed(Http2Headers headers, boolean allowsCredentials) {
+    if (!allowsCredentials) {
       return GRPC_WEB + ",*";
     }
     StringBuilder names = new StringBuilder(GRPC_WEB);

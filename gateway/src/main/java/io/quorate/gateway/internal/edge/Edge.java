@@ -10,6 +10,7 @@ import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.HttpLimits;
 import io.quorate.gateway.internal.http.HttpServer;
 import io.quorate.gateway.internal.http.TlsFiles;
+import io.quorate.gateway.internal.http.Violation;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -52,16 +53,19 @@ public record Edge(
     if (docs.isPresent()) {
       handler = new DocsPages(docs.get().path(), docsGuard, routes, handler);
     }
+    handler = Violation.rejectBefore(handler);
     if (!cors.origins().isEmpty()) {
-      handler = new Cors(cors, handler);
+      handler = new Cors(cors, handler, routes::forwardPreflight);
     }
     handler = features.around(handler, meters);
     return proxies.isPresent() ? new Proxies(proxies.get(), handler) : handler;
   }
 
   /** Starts the server. */
-  public HttpServer start(Exchange.Handler handler) throws IOException {
-    return HttpServer.start(listen, tls, limits, handler);
+  public HttpServer start(RequestMeters meters, Exchange.Handler handler) throws IOException {
+    HttpServer server = HttpServer.start(listen, tls, limits, handler);
+    meters.observe(server.buffers());
+    return server;
   }
 
   /** Returns whether a running gateway can switch between the two without a restart. */

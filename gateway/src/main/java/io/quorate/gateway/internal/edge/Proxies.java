@@ -3,8 +3,10 @@ package io.quorate.gateway.internal.edge;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.ipfilter.IpFilterRuleType;
 import io.netty.handler.ipfilter.IpSubnetFilterRule;
+import io.netty.util.AsciiString;
 import io.netty.util.NetUtil;
 import io.quorate.gateway.internal.http.Exchange;
+import io.quorate.gateway.internal.http.ProxyHeaders;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,6 +31,9 @@ public final class Proxies implements Exchange.Handler {
   /** The supported headers for the client's address. */
   public static final List<String> HEADERS = List.of(FORWARDED, "x-forwarded-for");
 
+  private static final String PROTO_HEADER = "x-forwarded-proto";
+  private static final String HOST_HEADER = "x-forwarded-host";
+
   /** Some proxies report a WebSocket handshake as {@code ws} or {@code wss}. */
   private static final Map<String, String> SCHEMES =
       Map.of("http", "http", "https", "https", "ws", "http", "wss", "https");
@@ -37,6 +43,7 @@ public final class Proxies implements Exchange.Handler {
 
   private final List<IpSubnetFilterRule> networks;
   private final String header;
+  private final Config config;
   private final Exchange.Handler next;
 
   /**
@@ -44,8 +51,14 @@ public final class Proxies implements Exchange.Handler {
    *
    * @param networks their addresses, such as {@code 10.0.0.0/8}
    * @param header the one of {@link #HEADERS} that they set or append to
+   * @param trust the other headers that they set, as {@link #trustedHeader} returns them; all if
+   *     absent
    */
-  public record Config(List<String> networks, String header) {}
+  public record Config(List<String> networks, String header, Optional<Set<String>> trust) {
+    private boolean trusts(String name) {
+      return trust.isEmpty() || trust.get().contains(name);
+    }
+  }
 
   /**
    * What one proxy reports about the request that it received; unvalidated, and empty if absent.
@@ -56,6 +69,7 @@ public final class Proxies implements Exchange.Handler {
   public Proxies(Config config, Exchange.Handler next) {
     this.networks = config.networks().stream().map(Proxies::network).toList();
     this.header = config.header();
+    this.config = config;
     this.next = next;
   }
 
@@ -81,6 +95,23 @@ public final class Proxies implements Exchange.Handler {
     return new IpSubnetFilterRule(parts[0], bits, IpFilterRuleType.ACCEPT);
   }
 
+  /**
+   * Parses an entry of {@code trust}, and returns the name of its header.
+   *
+   * @throws IllegalArgumentException if it is not a header that proxies set
+   */
+  public static String trustedHeader(String text) {
+    String name =
+        text.toLowerCase(Locale.ROOT)
+            .replaceFirst("^(proto|host|port|prefix)$", ProxyHeaders.PREFIX + "$1");
+    if (!name.matches("[a-z0-9-]+") || !ProxyHeaders.includes(AsciiString.of(name))) {
+      throw new IllegalArgumentException(
+          "\"%s\" (expected: proto, host, port, prefix, or another forwarding header such as x-real-ip)"
+              .formatted(text));
+    }
+    return name;
+  }
+
   @Override
   public Exchange.Listener handle(Exchange exchange) {
     InetSocketAddress peer = exchange.client();
@@ -91,21 +122,38 @@ public final class Proxies implements Exchange.Handler {
     // The proxy passes the other header on from its client, so upstreams must not get it.
     request.remove(header.equals(FORWARDED) ? "x-forwarded-for" : FORWARDED);
     String chain = String.join(",", request.getAll(header));
+    if (config.trust.isPresent()) {
+      removeUntrusted(request);
+    }
     InetSocketAddress client = peer;
     String scheme = exchange.scheme().toString();
     CharSequence host = exchange.host();
     for (Hop hop : header.equals(FORWARDED) ? forwarded(chain) : xForwarded(chain, request)) {
       Optional<InetSocketAddress> address = address(hop.address);
       client = address.orElse(client);
-      scheme = SCHEMES.getOrDefault(hop.scheme.toLowerCase(Locale.ROOT), scheme);
-      host = isHost(hop.host) ? hop.host : host;
+      if (config.trusts(PROTO_HEADER)) {
+        scheme = SCHEMES.getOrDefault(hop.scheme.toLowerCase(Locale.ROOT), scheme);
+      }
+      host = config.trusts(HOST_HEADER) && isHost(hop.host) ? hop.host : host;
       // A hop is trusted only if the one before it reports a trusted proxy as its peer.
       if (address.isEmpty() || !isProxy(client)) {
         break;
       }
     }
-    exchange.forwardedFor(client, scheme, host);
+    exchange.forwardedFor(client, scheme, host, last(request.getAll("x-forwarded-port")));
     return next.handle(exchange);
+  }
+
+  private void removeUntrusted(Http2Headers request) {
+    // Servers take the host from the first element, which the client may have written.
+    request.remove(FORWARDED);
+    for (CharSequence name : request.names()) {
+      if (ProxyHeaders.includes(AsciiString.of(name))
+          && !header.contentEquals(name)
+          && !config.trusts(name.toString())) {
+        request.remove(name);
+      }
+    }
   }
 
   private boolean isProxy(InetSocketAddress address) {
@@ -117,8 +165,8 @@ public final class Proxies implements Exchange.Handler {
    * scheme and host, so only the last value of each is certain to be theirs.
    */
   private static List<Hop> xForwarded(String chain, Http2Headers request) {
-    String scheme = last(request.getAll("x-forwarded-proto"));
-    String host = last(request.getAll("x-forwarded-host"));
+    String scheme = last(request.getAll(PROTO_HEADER));
+    String host = last(request.getAll(HOST_HEADER));
     return List.of(chain.split(",", -1)).reversed().stream()
         .map(address -> new Hop(address.strip(), scheme, host))
         .toList();

@@ -11,6 +11,7 @@ import io.opentelemetry.api.metrics.Meter;
 import io.opentelemetry.api.trace.TracerProvider;
 import io.quorate.core.internal.Minimum;
 import io.quorate.core.telemetry.ScopeVersion;
+import io.quorate.gateway.internal.http.BufferBudget;
 import io.quorate.gateway.internal.http.RequestLabels;
 import java.time.Duration;
 import java.util.List;
@@ -74,6 +75,14 @@ public final class RequestMeters {
             .setDescription("Requests in flight")
             .setUnit("{request}")
             .build());
+  }
+
+  void observe(BufferBudget buffers) {
+    Gauge.builder(
+            "quorate.gateway.buffers.utilization",
+            buffers,
+            each -> (double) each.usedBytes() / each.limitBytes())
+        .register(registry);
   }
 
   /** Returns null if tracing is off. */

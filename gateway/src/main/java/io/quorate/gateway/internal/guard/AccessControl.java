@@ -94,6 +94,7 @@ public final class AccessControl {
    * @param headers the upstream request's headers, to which the caller's name is added
    */
   public CompletableFuture<Void> check(Exchange exchange, Metadata headers) {
+    rules.callers().claims().removeForged(exchange.request(), headers);
     if (importance != null) {
       headers.put(IMPORTANCE, importance);
     }
@@ -107,6 +108,11 @@ public final class AccessControl {
         return admitted;
       }
       String authorization = headers.get(AUTHORIZATION);
+      Optional<String> cookie = rules.callers().cookie();
+      if (authorization == null && key == null && cookie.isPresent()) {
+        String token = TokenCookie.read(exchange, cookie.get());
+        authorization = token == null ? null : BEARER + token;
+      }
       if (tokens != null && authorization != null) {
         // The service must see only the token that is verified here.
         headers.discardAll(AUTHORIZATION);
@@ -173,6 +179,7 @@ public final class AccessControl {
         throw Refusals.insufficientScope(rules.scopes());
       }
       headers.put(CALLER, PercentText.encode(caller.name()));
+      rules.callers().claims().add(caller, headers);
     }
     if (limiter == null) {
       return;

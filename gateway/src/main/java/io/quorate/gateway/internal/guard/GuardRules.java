@@ -1,7 +1,10 @@
 package io.quorate.gateway.internal.guard;
 
 import io.quorate.resilience.Importance;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -46,6 +49,24 @@ public record GuardRules(
   /** Returns whether calls without a valid token or API key are rejected. */
   public boolean needsCaller() {
     return !isPublic && callers.areRequired();
+  }
+
+  /** Describes a rule with these access rules for people. */
+  public String describe(Optional<Duration> timeout, boolean hasPolicy) {
+    List<String> parts = new ArrayList<>(List.of(needsCaller() ? "authenticated" : "public"));
+    if (!scopes.isEmpty()) {
+      parts.add("scopes " + String.join(" ", scopes));
+    }
+    limit.ifPresent(
+        each ->
+            parts.add(
+                "limit " + each.rate.calls() + " in " + each.rate.period().toSeconds() + " s"));
+    importance.ifPresent(each -> parts.add(each.name().toLowerCase(Locale.ROOT)));
+    timeout.ifPresent(each -> parts.add("timeout " + each.toMillis() + " ms"));
+    if (hasPolicy) {
+      parts.add("policy");
+    }
+    return String.join(", ", parts);
   }
 
   /** The generated one builds method handles for all components, which delays the start. */

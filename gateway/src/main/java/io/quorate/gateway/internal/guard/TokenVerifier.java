@@ -87,7 +87,7 @@ final class TokenVerifier {
       if (subject == null || subject.isEmpty() || claims.getExpirationTime() == null) {
         throw Refusals.invalidToken("a claim is missing (expected: sub and exp)");
       }
-      return new Caller(issuer.prefix + subject, scopes(claims));
+      return new Caller(issuer.prefix + subject, scopes(claims), claims.toJSONObject());
     } catch (ParseException | BadJWTException e) {
       throw Refusals.invalidToken(String.valueOf(e.getMessage()));
     }

@@ -1,11 +1,15 @@
 package io.quorate.gateway.internal.http;
 
+import io.netty.handler.ssl.DelegatingSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 
 /**
  * The TLS settings for an upstream or the registry, with the contents of their files. When those
@@ -30,9 +34,26 @@ public record ClientTls(
     trusted.ifPresent(builder::trustManager);
     own.ifPresent(identity -> builder.keyManager(identity.key(), identity.chain()));
     try {
-      return builder.build();
+      return new WithServerName(builder.build());
     } catch (SSLException e) {
       throw new IllegalArgumentException("tls: " + e.getMessage(), e);
+    }
+  }
+
+  /** Sends the server's name as SNI. By itself, the JDK does so only if the name contains a dot. */
+  private static final class WithServerName extends DelegatingSslContext {
+    WithServerName(SslContext context) {
+      super(context);
+    }
+
+    @Override
+    protected void initEngine(SSLEngine engine) {
+      String name = engine.getPeerHost();
+      if (name != null && name.matches("(?!-)[A-Za-z0-9-]{1,63}(?<!-)")) {
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setServerNames(List.of(new SNIHostName(name)));
+        engine.setSSLParameters(parameters);
+      }
     }
   }
 }

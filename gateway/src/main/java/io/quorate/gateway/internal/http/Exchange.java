@@ -8,6 +8,7 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.ssl.SslHandler;
+import io.quorate.core.time.Ticker;
 import io.quorate.gateway.internal.status.PercentText;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -24,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Handlers record what they find out about the request here, and may {@link #filter} its
  * response.
  */
-public abstract sealed class Exchange implements Response
-    permits Http1Handler.RequestExchange, Http2Handler.StreamExchange {
+public abstract sealed class Exchange implements Response permits Http1Exchange, Http2Exchange {
 
   /** Handles requests. */
   @FunctionalInterface
@@ -65,6 +65,8 @@ public abstract sealed class Exchange implements Response
   }
 
   private final Channel connection;
+  private final BufferBudget buffers;
+  private final WaitClock waits;
   private final Http2Headers request;
   private final String version;
   private final boolean hasBody;
@@ -77,6 +79,8 @@ public abstract sealed class Exchange implements Response
   private CharSequence scheme;
   private @Nullable CharSequence host;
 
+  private String forwardedPort = "";
+  private boolean isOriginTrusted;
   private String route = "";
   private String routeVersion = "";
   private String call = "";
@@ -93,7 +97,22 @@ public abstract sealed class Exchange implements Response
 
   Listener listener = Listener.ANSWERED;
 
-  Exchange(Channel connection, Http2Headers request, String version, boolean hasBody) {
+  @Nullable Violation violation;
+  final WriteQueue unsent;
+  boolean isRequestComplete;
+
+  /** Bytes of the body that the listener has received, but not yet {@link #consumed}. */
+  int unconsumed;
+
+  Exchange(
+      Channel connection,
+      BufferBudget buffers,
+      Http2Headers request,
+      String version,
+      boolean hasBody) {
+    this.buffers = buffers;
+    this.unsent = new WriteQueue(buffers);
+    this.waits = new WaitClock(Ticker.system(), hasBody);
     this.connection = connection;
     this.request = request;
     this.version = version;
@@ -115,6 +134,13 @@ public abstract sealed class Exchange implements Response
    */
   public Http2Headers request() {
     return request;
+  }
+
+  /**
+   * Returns whether the request is free of any {@link Violation}, as it must be to be forwarded.
+   */
+  public boolean isValid() {
+    return violation == null;
   }
 
   /** Returns the HTTP method. */
@@ -145,6 +171,14 @@ public abstract sealed class Exchange implements Response
   /** Returns whether the response can end with trailers; over HTTP/1.1 they are dropped. */
   public boolean hasTrailers() {
     return version.equals("2");
+  }
+
+  /** Returns whether the client uses gRPC itself, rather than gRPC-Web or plain HTTP. */
+  boolean isGrpc() {
+    String type = request.get(HttpHeaderNames.CONTENT_TYPE, "").toString();
+    return hasTrailers()
+        && type.startsWith("application/grpc")
+        && !type.startsWith("application/grpc-web");
   }
 
   /** Returns the event loop of this request. */
@@ -185,6 +219,38 @@ public abstract sealed class Exchange implements Response
     return host;
   }
 
+  /**
+   * Returns the port that the client used, which a port mapping can make differ from the
+   * listener's.
+   */
+  public String port() {
+    if (!forwardedPort.isEmpty()) {
+      return forwardedPort;
+    }
+    String authority = host == null ? "" : host.toString();
+    int colon = authority.lastIndexOf(':');
+    String port = colon < 0 ? "" : authority.substring(colon + 1);
+    return isPort(port) ? port : "https".contentEquals(scheme) ? "443" : "80";
+  }
+
+  private static boolean isPort(String text) {
+    boolean isNumber = !text.isEmpty() && text.length() <= 5;
+    for (int i = 0; isNumber && i < text.length(); i++) {
+      isNumber = text.charAt(i) >= '0' && text.charAt(i) <= '9';
+    }
+    return isNumber && Integer.parseInt(text) <= 65_535;
+  }
+
+  /** Records that CORS allows the request's origin to send credentials. */
+  public void trustOrigin() {
+    isOriginTrusted = true;
+  }
+
+  /** Returns whether {@link #trustOrigin} was called. */
+  public boolean isOriginTrusted() {
+    return isOriginTrusted;
+  }
+
   /** Returns the address of the trusted proxy that sent the request, or null if none did. */
   public @Nullable InetSocketAddress trustedProxy() {
     return trustedProxy;
@@ -192,7 +258,8 @@ public abstract sealed class Exchange implements Response
 
   /** Records that the peer is a trusted proxy, and adopts what it reports about the client. */
   public void forwardedFor(
-      InetSocketAddress client, CharSequence scheme, @Nullable CharSequence host) {
+      InetSocketAddress client, CharSequence scheme, @Nullable CharSequence host, String port) {
+    this.forwardedPort = isPort(port) ? port : "";
     this.trustedProxy = client();
     this.client = client;
     this.scheme = scheme;
@@ -282,7 +349,50 @@ public abstract sealed class Exchange implements Response
   }
 
   /** Lets the client send as many more bytes. */
-  public abstract void consumed(int bytes);
+  public void consumed(int bytes) {
+    if (bytes > 0 && unconsumed > 0) {
+      unconsumed -= bytes;
+      waits.waitFor(isWaitingForBody());
+      acceptMore(bytes);
+    }
+  }
+
+  /** Returns whether the client could send more of its body now. */
+  public boolean isWaitingForBody() {
+    return !isRequestComplete && unconsumed == 0;
+  }
+
+  /** Returns whether most of the request's time was spent waiting for its body. Thread-safe. */
+  public boolean isClientSlower() {
+    return waits.isClientSlower();
+  }
+
+  /** Returns the budget for the buffers of all requests. */
+  public BufferBudget buffers() {
+    return buffers;
+  }
+
+  /**
+   * Reserves the buffers that a large response needs until its end; returns false if there are
+   * none.
+   */
+  public boolean tryReserveDownload() {
+    return unsent.tryReserve();
+  }
+
+  void deliver(ByteBuf data) {
+    unconsumed += data.readableBytes();
+    listener.onData(data);
+    waits.waitFor(isWaitingForBody());
+  }
+
+  void completeRequest() {
+    isRequestComplete = true;
+    waits.waitFor(false);
+  }
+
+  /** Applies the protocol's flow control to bytes that have been consumed. */
+  abstract void acceptMore(int bytes);
 
   /** Sends a 1xx response, unless the final one has begun or the client uses HTTP/1.0. */
   public abstract void interim(Http2Headers headers);
@@ -294,6 +404,7 @@ public abstract sealed class Exchange implements Response
   abstract Response writer();
 
   void cancelHandler() {
+    unsent.unreserve();
     onCancel.run();
     listener.onCancel();
   }

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -22,12 +23,14 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
-import io.quorate.core.time.Ticker;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP/2 connection: an {@link Exchange} for each stream. */
@@ -36,14 +39,11 @@ import org.jspecify.annotations.Nullable;
 final class Http2Handler extends Http2ConnectionHandler {
 
   static final class Builder extends AbstractHttp2ConnectionHandlerBuilder<Http2Handler, Builder> {
-    private final HttpLimits limits;
-    private final HttpDate date;
-    private final Exchange.Handler handler;
+    private final ServerContext server;
 
-    Builder(HttpLimits limits, HttpDate date, Exchange.Handler handler) {
-      this.date = date;
-      this.limits = limits;
-      this.handler = handler;
+    Builder(ServerContext server) {
+      this.server = server;
+      HttpLimits limits = server.limits();
       Http2Connection connection = new DefaultHttp2Connection(true);
       // The window of the connection refills at once: a stream that waits holds up no other.
       connection
@@ -62,8 +62,8 @@ final class Http2Handler extends Http2ConnectionHandler {
       initialSettings(
           Http2Settings.defaultSettings()
               .maxConcurrentStreams(limits.streams())
-              .initialWindowSize(limits.windowBytes())
-              .maxHeaderListSize(limits.headerBytes()));
+              .initialWindowSize(ReceiveWindow.INITIAL_BYTES)
+              .maxHeaderListSize(HEADER_TOLERANCE * limits.headerBytes()));
     }
 
     @Override
@@ -74,7 +74,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     @Override
     protected Http2Handler build(
         Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
-      Http2Handler built = new Http2Handler(decoder, encoder, settings, limits, date, handler);
+      Http2Handler built = new Http2Handler(decoder, encoder, settings, server);
       frameListener(built.new Frames());
       return built;
     }
@@ -83,11 +83,26 @@ final class Http2Handler extends Http2ConnectionHandler {
   /** The payload of the PING that follows the announcement of the end. */
   private static final long DRAIN_PING = 1;
 
-  private final Ticker ticker = Ticker.system();
+  /**
+   * Netty closes the connection for headers that exceed its limit by much. So it gets a higher
+   * limit, and the real one is enforced here, for the one stream.
+   */
+  private static final long HEADER_TOLERANCE = 4;
+
+  /** RFC 9113 §6.5.2. */
+  private static final int HEADER_OVERHEAD_BYTES = 32;
+
+  /** This window costs no memory: the windows of the streams bound what is buffered. */
+  private static final int CONNECTION_WINDOW_BYTES = 4 * ReceiveWindow.BYTES_MAX;
+
+  /** The streams that only discard the rest of their request, oldest first. */
+  private final SequencedSet<Http2Exchange> lingering = new LinkedHashSet<>();
+
+  /** The highest stream that this side has reset. */
+  private int lastResetStream;
+
   private final ResetBudget resets;
-  private final Duration idle;
-  private final HttpDate date;
-  private final Exchange.Handler handler;
+  private final ServerContext server;
   private final Http2Connection.PropertyKey key;
 
   private final IdleTracker empty = new IdleTracker();
@@ -100,14 +115,10 @@ final class Http2Handler extends Http2ConnectionHandler {
       Http2ConnectionDecoder decoder,
       Http2ConnectionEncoder encoder,
       Http2Settings settings,
-      HttpLimits limits,
-      HttpDate date,
-      Exchange.Handler handler) {
+      ServerContext server) {
     super(decoder, encoder, settings);
-    this.idle = limits.idle();
-    this.date = date;
-    this.resets = new ResetBudget(limits.streams());
-    this.handler = handler;
+    this.server = server;
+    this.resets = new ResetBudget(server.limits().streams());
     this.key = connection().newKey();
     connection()
         .addListener(
@@ -115,11 +126,12 @@ final class Http2Handler extends Http2ConnectionHandler {
 
               @Override
               public void onStreamClosed(Http2Stream stream) {
-                StreamExchange exchange = stream.getProperty(key);
+                Http2Exchange exchange = stream.getProperty(key);
                 if (exchange != null) {
-                  resets.streamClosed(
-                      !exchange.isResponseComplete, ticker.nanos() - exchange.begunNanos);
-                  exchange.cancel();
+                  if (exchange.isLingering()) {
+                    lingering.remove(exchange);
+                  }
+                  exchange.onClosed(resets);
                 }
                 empty.progress();
               }
@@ -128,8 +140,8 @@ final class Http2Handler extends Http2ConnectionHandler {
         .flowController()
         .listener(
             stream -> {
-              StreamExchange exchange = stream.getProperty(key);
-              if (exchange != null && encoder.flowController().isWritable(stream)) {
+              Http2Exchange exchange = stream.getProperty(key);
+              if (exchange != null && exchange.isWritable()) {
 
                 exchange.listener.onWritable();
               }
@@ -141,7 +153,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     this.context = context;
     flush = new TurnFlush(context.executor(), () -> flush(context));
     super.handlerAdded(context);
-    IdleTracker.watch(context.channel(), idle, this::tick);
+    IdleTracker.watch(context.channel(), server.limits().idle(), this::tick);
   }
 
   private void tick() {
@@ -152,7 +164,7 @@ final class Http2Handler extends Http2ConnectionHandler {
       connection()
           .forEachActiveStream(
               stream -> {
-                StreamExchange exchange = stream.getProperty(key);
+                Http2Exchange exchange = stream.getProperty(key);
                 if (exchange != null) {
                   exchange.tick();
                 }
@@ -192,6 +204,57 @@ final class Http2Handler extends Http2ConnectionHandler {
     }
   }
 
+  void linger(Http2Exchange exchange) {
+    lingering.add(exchange);
+    keepStreamFree();
+  }
+
+  /** Rejected requests must not use up the streams that the client may open. */
+  private void keepStreamFree() {
+    if (!lingering.isEmpty() && connection().numActiveStreams() >= server.limits().streams()) {
+      lingering.removeFirst().refuseRest();
+    }
+  }
+
+  @Override
+  public ChannelFuture resetStream(
+      ChannelHandlerContext context, int streamId, long errorCode, ChannelPromise promise) {
+    lastResetStream = Math.max(lastResetStream, streamId);
+    return super.resetStream(context, streamId, errorCode, promise);
+  }
+
+  /**
+   * Netty closes a connection after 200 stream errors, so two harmless ones are kept from it:
+   * frames that were in transit when their stream was reset (RFC 9113 §5.1), and a body that a
+   * client ends short of its length because it already has the response.
+   */
+  @Override
+  protected void onStreamError(
+      ChannelHandlerContext context,
+      boolean isOutbound,
+      Throwable cause,
+      Http2Exception.StreamException error) {
+    Http2Stream stream = connection().stream(error.streamId());
+    Http2Exchange exchange = stream == null ? null : stream.getProperty(key);
+    boolean wasInTransit =
+        stream == null
+            && error.error() == Http2Error.STREAM_CLOSED
+            && error.streamId() <= lastResetStream;
+    if (exchange != null && exchange.isLingering()) {
+      exchange.refuseRest();
+    } else if (!wasInTransit) {
+      super.onStreamError(context, isOutbound, cause, error);
+    }
+  }
+
+  private static long sizeOf(Http2Headers headers) {
+    long bytes = 0;
+    for (Map.Entry<CharSequence, CharSequence> header : headers) {
+      bytes += header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;
+    }
+    return bytes;
+  }
+
   /** A broken socket is not logged. */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) throws Exception {
@@ -206,11 +269,19 @@ final class Http2Handler extends Http2ConnectionHandler {
     return requireNonNull(context, "context");
   }
 
-  private void flushSoon() {
+  void flushSoon() {
     requireNonNull(flush, "flush").due();
   }
 
   private final class Frames extends Http2FrameAdapter {
+    @Override
+    public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings)
+        throws Http2Exception {
+      Http2Stream all = connection().connectionStream();
+      Http2LocalFlowController flow = decoder().flowController();
+      flow.incrementWindowSize(all, CONNECTION_WINDOW_BYTES - flow.initialWindowSize(all));
+    }
+
     @Override
     public void onHeadersRead(
         ChannelHandlerContext context,
@@ -238,15 +309,19 @@ final class Http2Handler extends Http2ConnectionHandler {
             Http2Error.ENHANCE_YOUR_CALM, "too many streams were reset right after their start");
       }
       Http2Stream stream = connection().stream(streamId);
-      StreamExchange exchange = stream.getProperty(key);
+      Http2Exchange exchange = stream.getProperty(key);
       if (exchange == null) {
         CharSequence host = headers.getAndRemove(HttpHeaderNames.HOST);
         if (host != null && headers.authority() == null) {
           headers.authority(host); // RFC 9113 §8.3.1
         }
-        exchange = new StreamExchange(stream, headers, !isEnd);
+        exchange = new Http2Exchange(Http2Handler.this, context, server, stream, headers, !isEnd);
+        if (sizeOf(headers) > server.limits().headerBytes()) {
+          exchange.violation = Violation.HEADERS_TOO_LARGE;
+        }
+        keepStreamFree();
         stream.setProperty(key, exchange);
-        exchange.listener = handler.handle(exchange);
+        exchange.listener = server.handler().handle(exchange);
         if (!isEnd && headers.contains(HttpHeaderNames.EXPECT, HttpHeaderValues.CONTINUE, true)) {
           exchange.interim(Head.empty().status(HttpResponseStatus.CONTINUE.codeAsText()));
         }
@@ -265,171 +340,21 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     @Override
     public void onWindowUpdateRead(ChannelHandlerContext context, int streamId, int bytes) {
-      StreamExchange exchange = connection().stream(streamId).getProperty(key);
+      Http2Exchange exchange = connection().stream(streamId).getProperty(key);
       if (exchange != null) {
-        exchange.unread.progress();
+        exchange.onWindowUpdate();
       }
     }
 
     @Override
     public int onDataRead(
         ChannelHandlerContext context, int streamId, ByteBuf data, int padding, boolean isEnd) {
-      StreamExchange exchange = connection().stream(streamId).getProperty(key);
-      if (data.isReadable()) {
-        exchange.body.received(data.readableBytes());
-        exchange.listener.onData(data);
-      }
+      Http2Exchange exchange = connection().stream(streamId).getProperty(key);
+      int discarded = data.isReadable() ? exchange.received(data) : 0;
       if (isEnd) {
         exchange.ended();
       }
-      return padding;
-    }
-  }
-
-  final class StreamExchange extends Exchange {
-    private final Http2Stream stream;
-
-    private boolean isRequestComplete;
-    private boolean hasResponseBegun;
-    private boolean isResponseComplete;
-
-    private final long begunNanos = ticker.nanos();
-    private final IdleTracker body = new IdleTracker();
-    private final IdleTracker unread = new IdleTracker();
-
-    /** The client's window at the last tick: it changes when bytes leave. */
-    private int window;
-
-    StreamExchange(Http2Stream stream, Http2Headers request, boolean hasBody) {
-      super(context().channel(), request, "2", hasBody);
-      this.stream = stream;
-    }
-
-    void ended() {
-      isRequestComplete = true;
-      listener.onEnd();
-    }
-
-    void tick() {
-      int before = window;
-      window = encoder().flowController().windowSize(stream);
-      boolean isWaiting = isResponseComplete || !isWritable();
-      if (unread.tick(isWaiting && window == before)) {
-        giveUp();
-      } else if (body.tick(!isRequestComplete)) {
-        listener.onStall();
-      }
-    }
-
-    private void giveUp() {
-      if (context().channel().isWritable() && !stream.isResetSent()) {
-        cancel();
-        sendReset(Http2Error.CANCEL);
-      } else {
-        context().close(); // Not even a reset gets through.
-      }
-    }
-
-    void cancel() {
-      if (!isResponseComplete) {
-        isResponseComplete = true;
-        cancelHandler();
-      }
-    }
-
-    @Override
-    public void consumed(int bytes) {
-      try {
-        if (bytes > 0 && decoder().flowController().consumeBytes(stream, bytes)) {
-          flushSoon();
-        }
-      } catch (Http2Exception e) {
-        onError(context(), false, e);
-      }
-    }
-
-    @Override
-    public void interim(Http2Headers headers) {
-      if (!hasResponseBegun) {
-        writeHeaders(headers, false);
-      }
-    }
-
-    private void writeHeaders(Http2Headers headers, boolean isEnd) {
-      if (!isResponseComplete) {
-        written(
-            encoder()
-                .writeHeaders(context(), stream.id(), headers, 0, isEnd, context().newPromise()),
-            isEnd);
-      }
-    }
-
-    private void written(ChannelFuture write, boolean isEnd) {
-
-      isResponseComplete |= isEnd;
-      if (isEnd && !isRequestComplete) {
-        // Not sooner: a reset discards the frames that wait for their turn.
-        write.addListener(sent -> refuseRest());
-      }
-      flushSoon();
-    }
-
-    /** RFC 9113 §8.1: the response does not depend on what the client still sends. */
-    private void refuseRest() {
-      if (!isRequestComplete && stream.state() != Http2Stream.State.CLOSED) {
-        sendReset(Http2Error.NO_ERROR);
-      }
-    }
-
-    private void sendReset(Http2Error error) {
-      resetStream(context(), stream.id(), error.code(), context().newPromise());
-      flushSoon();
-    }
-
-    @Override
-    public boolean isWritable() {
-      return !isResponseComplete && encoder().flowController().isWritable(stream);
-    }
-
-    @Override
-    Response writer() {
-      return new Writer();
-    }
-
-    private final class Writer implements Response {
-      @Override
-      public void headers(Http2Headers headers, boolean isEnd) {
-        hasResponseBegun = true;
-        boolean isBodiless = Head.forbidsBody(headers) || method().equals("HEAD");
-        if (isBodiless && !isEnd && !isResponseComplete) {
-          eventLoop().execute(StreamExchange.this::cancelUnlessDone);
-        }
-        writeHeaders(date.addTo(headers), isEnd || isBodiless);
-      }
-
-      @Override
-      public void data(ByteBuf data, boolean isEnd) {
-        if (isResponseComplete) {
-          data.release();
-          return;
-        }
-        written(
-            encoder().writeData(context(), stream.id(), data, 0, isEnd, context().newPromise()),
-            isEnd);
-      }
-
-      @Override
-      public void trailers(Http2Headers trailers) {
-        writeHeaders(trailers, true);
-      }
-
-      @Override
-      public void reset() {
-        if (!isResponseComplete) {
-          isResponseComplete = true;
-          sendReset(Http2Error.INTERNAL_ERROR);
-        }
-      }
+      return padding + discarded;
     }
   }
 }

@@ -33,9 +33,12 @@ public final class HttpServer implements AutoCloseable {
   private final EventLoopGroup loops;
   private final Channel channel;
   private final ChannelGroup connections;
+  private final BufferBudget buffers;
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
-  private HttpServer(EventLoopGroup loops, Channel channel, ChannelGroup connections) {
+  private HttpServer(
+      EventLoopGroup loops, Channel channel, ChannelGroup connections, BufferBudget buffers) {
+    this.buffers = buffers;
     this.connections = connections;
     this.loops = loops;
     this.channel = channel;
@@ -45,6 +48,8 @@ public final class HttpServer implements AutoCloseable {
    * Starts a server.
    *
    * @param tls empty for plain text
+   * @param handler also gets invalid requests, so that it can log them; see {@link
+   *     Violation#rejectBefore}
    * @throws IOException if the address cannot be used
    */
   public static HttpServer start(
@@ -54,6 +59,7 @@ public final class HttpServer implements AutoCloseable {
       Exchange.Handler handler)
       throws IOException {
     ServerTls certificates = tls.isPresent() ? new ServerTls(tls.get()) : null;
+    ServerContext server = new ServerContext(limits, new HttpDate(InstantSource.system()), handler);
     EventLoopGroup loops = Sockets.loops(Runtime.getRuntime().availableProcessors());
     ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     try {
@@ -65,7 +71,7 @@ public final class HttpServer implements AutoCloseable {
               .childOption(ChannelOption.TCP_NODELAY, true)
               .childOption(ChannelOption.SO_KEEPALIVE, true)
               .childOption(ChannelOption.ALLOCATOR, SmallHeapAllocator.INSTANCE)
-              .childHandler(new Acceptor(connections, certificates, limits, handler))
+              .childHandler(new Acceptor(connections, certificates, server))
               .bind(address)
               .syncUninterruptibly()
               .channel();
@@ -74,7 +80,7 @@ public final class HttpServer implements AutoCloseable {
             loops.scheduleWithFixedDelay(
                 certificates::refresh, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
       }
-      return new HttpServer(loops, channel, connections);
+      return new HttpServer(loops, channel, connections, server.buffers());
     } catch (RuntimeException | Error e) {
       var unused = loops.shutdownGracefully();
       throw e;
@@ -88,26 +94,19 @@ public final class HttpServer implements AutoCloseable {
   private static final class Acceptor extends ChannelInitializer<Channel> {
     private final ChannelGroup connections;
     private final @Nullable ServerTls certificates;
-    private final HttpLimits limits;
-    private final Exchange.Handler handler;
-    private final HttpDate date = new HttpDate(InstantSource.system());
+    private final ServerContext server;
     private final AtomicInteger open = new AtomicInteger();
     private final LogThrottle refusals = new LogThrottle();
 
-    Acceptor(
-        ChannelGroup connections,
-        @Nullable ServerTls certificates,
-        HttpLimits limits,
-        Exchange.Handler handler) {
+    Acceptor(ChannelGroup connections, @Nullable ServerTls certificates, ServerContext server) {
       this.connections = connections;
       this.certificates = certificates;
-      this.limits = limits;
-      this.handler = handler;
+      this.server = server;
     }
 
     @Override
     protected void initChannel(Channel connection) {
-      int limit = limits.connections();
+      int limit = server.limits().connections();
       if (open.getAndUpdate(count -> count < limit ? count + 1 : count) == limit) {
         long count = refusals.count();
         if (count > 0) {
@@ -118,13 +117,18 @@ public final class HttpServer implements AutoCloseable {
       }
       connection.closeFuture().addListener(closed -> open.decrementAndGet());
       connections.add(connection);
+      ReadSizes.install(connection, server.buffers(), () -> false);
+      Sockets.limitUnsent(connection);
       if (certificates != null) {
         connection.pipeline().addLast(certificates.context().newHandler(connection.alloc()));
       }
-      connection
-          .pipeline()
-          .addLast(new WriteCoalescer(), new ProtocolSelector(limits, date, handler));
+      connection.pipeline().addLast(new WriteCoalescer(), new ProtocolSelector(server));
     }
+  }
+
+  /** Returns the budget for the buffers of all requests. */
+  public BufferBudget buffers() {
+    return buffers;
   }
 
   /** Returns the address that the server listens on. */

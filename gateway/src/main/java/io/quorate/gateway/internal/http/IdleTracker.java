@@ -1,6 +1,7 @@
 package io.quorate.gateway.internal.http;
 
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -20,10 +21,13 @@ final class IdleTracker {
 
   /** Runs {@code tick} until the connection is closed. */
   static void watch(Channel connection, Duration idle, Runnable tick) {
-    long nanos = idle.toNanos() / TICKS;
-    Future<?> timer =
-        connection.eventLoop().scheduleWithFixedDelay(tick, nanos, nanos, TimeUnit.NANOSECONDS);
+    Future<?> timer = schedule(connection.eventLoop(), idle, tick);
     connection.closeFuture().addListener(closed -> timer.cancel(false));
+  }
+
+  static Future<?> schedule(EventLoop loop, Duration idle, Runnable tick) {
+    long nanos = idle.toNanos() / TICKS;
+    return loop.scheduleWithFixedDelay(tick, nanos, nanos, TimeUnit.NANOSECONDS);
   }
 
   void progress() {

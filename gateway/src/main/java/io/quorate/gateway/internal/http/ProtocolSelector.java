@@ -15,16 +15,12 @@ import org.jspecify.annotations.Nullable;
 // Nobody waits until a connection is closed.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ProtocolSelector extends ByteToMessageDecoder {
-  private final HttpLimits limits;
-  private final HttpDate date;
-  private final Exchange.Handler handler;
+  private final ServerContext server;
   private @Nullable ScheduledFuture<?> timer;
   private boolean isDraining;
 
-  ProtocolSelector(HttpLimits limits, HttpDate date, Exchange.Handler handler) {
-    this.date = date;
-    this.limits = limits;
-    this.handler = handler;
+  ProtocolSelector(ServerContext server) {
+    this.server = server;
   }
 
   @Override
@@ -32,7 +28,8 @@ final class ProtocolSelector extends ByteToMessageDecoder {
     timer =
         context
             .executor()
-            .schedule(() -> context.close(), limits.idle().toMillis(), TimeUnit.MILLISECONDS);
+            .schedule(
+                () -> context.close(), server.limits().idle().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Also when the connection has ended. */
@@ -54,10 +51,9 @@ final class ProtocolSelector extends ByteToMessageDecoder {
     }
     ChannelPipeline pipeline = context.pipeline();
     if (isHttp2) {
-      pipeline.addLast(new Http2Handler.Builder(limits, date, handler).build());
+      pipeline.addLast(new Http2Handler.Builder(server).build());
     } else {
-      pipeline.addLast(
-          new RequestDecoder(limits.headerBytes()), new Http1Handler(limits.idle(), date, handler));
+      pipeline.addLast(new RequestDecoder(server.limits().headerBytes()), new Http1Handler(server));
     }
     if (isDraining) {
       context.fireUserEventTriggered(Drain.ANNOUNCE);

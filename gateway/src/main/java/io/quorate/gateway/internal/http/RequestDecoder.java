@@ -1,5 +1,6 @@
 package io.quorate.gateway.internal.http;
 
+import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
@@ -8,14 +9,16 @@ import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.codec.http2.Http2Headers;
+import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes HTTP/1.1 requests strictly, and converts their heads to the form of HTTP/2. */
@@ -34,14 +37,17 @@ final class RequestDecoder extends HttpRequestDecoder {
     throw new IllegalArgumentException("both Transfer-Encoding and Content-Length");
   }
 
-  /** Returns the status with which a request is rejected, or null if it is well-formed. */
-  static @Nullable HttpResponseStatus rejection(HttpRequest request) {
+  /** Returns why a request is rejected, or null if it is well-formed. */
+  static @Nullable Violation violation(HttpRequest request) {
     Throwable problem = request.decoderResult().cause();
     if (problem instanceof TooLongHttpLineException) {
-      return HttpResponseStatus.REQUEST_URI_TOO_LONG;
+      return Violation.LINE_TOO_LONG;
     }
     if (problem instanceof TooLongHttpHeaderException) {
-      return HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE;
+      return Violation.HEADERS_TOO_LARGE;
+    }
+    if (problem == null && !isHttp10(request) && hasUnknownCoding(request.headers())) {
+      return Violation.UNKNOWN_CODING;
     }
     int hosts = request.headers().getAll(HttpHeaderNames.HOST).size();
     boolean isMalformed =
@@ -51,7 +57,24 @@ final class RequestDecoder extends HttpRequestDecoder {
             || Http1Headers.hasAmbiguousFraming(request)
             // For this draft of WebSocket, Netty reads a body that no header announces.
             || request.headers().contains(HttpHeaderNames.SEC_WEBSOCKET_KEY1);
-    return isMalformed ? HttpResponseStatus.BAD_REQUEST : null;
+    return isMalformed ? Violation.MALFORMED : null;
+  }
+
+  /**
+   * RFC 9112 §6.1. A body whose last coding is not chunked has no known end, and gets 400 (§6.3).
+   */
+  private static boolean hasUnknownCoding(HttpHeaders headers) {
+    if (!headers.contains(HttpHeaderNames.TRANSFER_ENCODING)) {
+      return false;
+    }
+    List<String> codings =
+        Stream.of(
+                String.join(",", headers.getAll(HttpHeaderNames.TRANSFER_ENCODING)).split(",", -1))
+            .map(each -> each.strip().toLowerCase(Locale.ROOT))
+            .toList();
+    return codings.size() > 1
+        && codings.indexOf("chunked") == codings.size() - 1
+        && !codings.contains("");
   }
 
   static boolean isHttp10(HttpRequest request) {
@@ -59,7 +82,8 @@ final class RequestDecoder extends HttpRequestDecoder {
   }
 
   static boolean hasBody(HttpRequest request) {
-    return request.headers().contains(HttpHeaderNames.TRANSFER_ENCODING)
+    return request.decoderResult().isFailure()
+        || request.headers().contains(HttpHeaderNames.TRANSFER_ENCODING)
         || HttpUtil.getContentLength(request, 0L) > 0;
   }
 
@@ -67,7 +91,8 @@ final class RequestDecoder extends HttpRequestDecoder {
   static Http2Headers headers(HttpRequest request) {
     Http2Headers headers = Http1Headers.endToEnd(request.headers());
     CharSequence host = headers.getAndRemove(HttpHeaderNames.HOST);
-    String target = request.uri();
+    // For a request line that it cannot read, Netty makes up a complete request.
+    String target = request instanceof FullHttpRequest ? "" : request.uri();
     if (!target.startsWith("/")) {
       Matcher absolute = ABSOLUTE.matcher(target);
       if (absolute.lookingAt()) {

@@ -11,9 +11,9 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -21,15 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificates for new connections. Files that change are read again; if they cannot be read,
- * or do not fit each other yet, those from before hold.
+ * The certificates for new connections. Files are compared by content, because a deployment can
+ * replace one and keep its timestamp. While new files are invalid, the previous ones stay in use.
  */
 final class ServerTls {
   private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
 
   private final TlsFiles files;
   private volatile SslContext context;
-  private List<FileTime> times;
+  private List<String> contents;
 
   /**
    * Reads the files.
@@ -38,7 +38,7 @@ final class ServerTls {
    */
   ServerTls(TlsFiles files) throws IOException {
     this.files = files;
-    this.times = times();
+    this.contents = contents();
     this.context = read();
   }
 
@@ -46,27 +46,27 @@ final class ServerTls {
     return context;
   }
 
-  private List<FileTime> times() throws IOException {
+  private List<String> contents() {
     return Stream.concat(Stream.of(files.certificates(), files.key()), files.clients().stream())
-        .map(ServerTls::time)
+        .map(ServerTls::content)
         .toList();
   }
 
-  private static FileTime time(Path file) {
+  private static String content(Path file) {
     try {
-      return Files.getLastModifiedTime(file);
+      return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
-      return FileTime.fromMillis(0);
+      return "";
     }
   }
 
-  /** Looks whether the files have changed; one thread at a time. */
+  /** Reloads the files if they have changed. Not thread-safe. */
   void refresh() {
     try {
-      List<FileTime> now = times();
-      if (!now.equals(times)) {
+      List<String> now = contents();
+      if (!now.equals(contents)) {
         context = read();
-        times = now;
+        contents = now;
         LOG.info("gateway.certificates.read file={}", files.certificates());
       }
     } catch (IOException e) {

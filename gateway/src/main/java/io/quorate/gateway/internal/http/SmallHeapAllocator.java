@@ -36,6 +36,18 @@ final class SmallHeapAllocator extends AbstractByteBufAllocator {
     return PooledByteBufAllocator.DEFAULT.directBuffer(initialCapacity, maxCapacity);
   }
 
+  /**
+   * gRPC keeps the decoder's buffer for as long as it holds a frame, so doubling it would waste
+   * half.
+   */
+  @Override
+  public int calculateNewCapacity(int minNewCapacity, int maxCapacity) {
+    int doubled = super.calculateNewCapacity(minNewCapacity, maxCapacity);
+    return (int)
+        Math.min(
+            doubled, minNewCapacity + Math.max(WriteCoalescer.SMALL_BYTES, minNewCapacity / 8L));
+  }
+
   @Override
   public boolean isDirectBufferPooled() {
     return true;

@@ -2,6 +2,7 @@ package io.quorate.gateway.internal.http;
 
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -11,6 +12,8 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import org.jspecify.annotations.Nullable;
 
 /** Selects the transport: epoll on Linux, which is cheaper, and the JDK's NIO elsewhere. */
 public final class Sockets {
@@ -18,6 +21,10 @@ public final class Sockets {
 
   /** The value of {@code tcpi_state} for an established connection. */
   private static final int TCP_ESTABLISHED = 1;
+
+  private static final int TCP_CLOSE_WAIT = 8;
+
+  private static final long UNSENT_BYTES_MAX = 64 << 10;
 
   private Sockets() {}
 
@@ -36,17 +43,34 @@ public final class Sockets {
     return HAS_EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 
-  /** Makes a gRPC channel connect on one of the gateway's event loops. */
-  public static void connectOn(EventLoop loop, NettyChannelBuilder builder) {
+  /**
+   * Makes a gRPC channel connect on one of the gateway's event loops. The gateway's own calls have
+   * no budget.
+   */
+  public static void connectOn(
+      EventLoop loop, @Nullable BufferBudget budget, NettyChannelBuilder builder) {
     builder
         .eventLoopGroup(loop)
-        .channelFactory(Sockets::connecting)
+        .channelFactory(
+            () -> {
+              Channel channel = connecting();
+              if (budget != null) {
+                // One stalled stream keeps a whole read in memory, with the frames of other
+                // streams.
+                ReadSizes.install(channel, budget, () -> false);
+              }
+              return channel;
+            })
         .withOption(ChannelOption.ALLOCATOR, SmallHeapAllocator.INSTANCE);
   }
 
   /** Returns an unconnected socket that is registered with the calling event loop. */
-  public static Channel open(EventLoop loop) {
+  public static Channel open(EventLoop loop, BufferBudget budget) {
     Channel channel = connecting();
+    PausedReads paused = new PausedReads(channel);
+    ReadSizes.install(channel, budget, paused::skipsRead);
+    limitUnsent(channel);
+    channel.pipeline().addFirst(paused);
     channel.config().setAllocator(SmallHeapAllocator.INSTANCE);
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
     channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
@@ -61,6 +85,32 @@ public final class Sockets {
   public static boolean isClosedByPeer(Channel channel) {
     return channel instanceof EpollSocketChannel socket
         && socket.tcpInfo().state() != TCP_ESTABLISHED;
+  }
+
+  /** Returns whether the peer has closed its side in an orderly way. Always false without epoll. */
+  static boolean isHalfClosed(Channel channel) {
+    return channel instanceof EpollSocketChannel socket
+        && socket.isOpen()
+        && socket.tcpInfo().state() == TCP_CLOSE_WAIT;
+  }
+
+  /**
+   * Keeps the kernel from accepting megabytes for a slow receiver. They would be outside the
+   * budget, and would hide the receiver's progress from the idle timeouts.
+   */
+  static void limitUnsent(Channel channel) {
+    if (channel instanceof EpollSocketChannel socket) {
+      try {
+        socket.config().setTcpNotSentLowAt(UNSENT_BYTES_MAX);
+      } catch (ChannelException unsupported) {
+        // Some sandboxed kernels lack the option, and the socket works without it.
+      }
+    }
+  }
+
+  /** Adds TLS to a socket that {@link #open} has returned. */
+  public static void encrypt(Channel channel, SslHandler tls) {
+    channel.pipeline().addAfter(channel.pipeline().firstContext().name(), null, tls);
   }
 
   private static Channel connecting() {

@@ -1,6 +1,7 @@
 package io.quorate.gateway.internal.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -46,7 +47,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     if (!(message instanceof ByteBuf data) || data.readableBytes() > SMALL_BYTES) {
-      pass(context);
+      pass(context, bytes);
       context.write(message, promise);
       return;
     }
@@ -56,15 +57,15 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
       promises.add(promise);
     }
     if (bytes > BATCH_BYTES - SMALL_BYTES) {
-      pass(context);
+      pass(context, bytes);
     }
   }
 
-  private void pass(ChannelHandlerContext context) {
+  private void pass(ChannelHandlerContext context, int capacity) {
     if (parts.isEmpty()) {
       return;
     }
-    ByteBuf batch = context.alloc().directBuffer(BATCH_BYTES);
+    ByteBuf batch = context.alloc().directBuffer(capacity);
     for (ByteBuf part : parts) {
       batch.writeBytes(part, part.readerIndex(), part.readableBytes());
       part.release();
@@ -82,14 +83,18 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 
   @Override
   public void flush(ChannelHandlerContext context) {
-    pass(context);
+    // A batch that queues up behind others stays allocated, so it gets only the size that it needs.
+    Channel channel = context.channel();
+    boolean hasBacklog =
+        channel.bytesBeforeUnwritable() < channel.config().getWriteBufferHighWaterMark();
+    pass(context, hasBacklog ? bytes : BATCH_BYTES);
     context.flush();
   }
 
   @Override
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
     try {
-      pass(context);
+      pass(context, bytes);
     } finally {
       context.close(promise); // Even if direct memory is exhausted.
     }
@@ -97,6 +102,6 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
-    pass(context);
+    pass(context, bytes);
   }
 }

@@ -12,10 +12,11 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
+import io.quorate.gateway.internal.health.Visit;
+import io.quorate.gateway.internal.health.Visits;
+import io.quorate.gateway.internal.http.BufferBudget;
 import io.quorate.gateway.internal.http.Exchange;
-import io.quorate.gateway.internal.http.HeaderEdits;
 import io.quorate.gateway.internal.http.Http1Headers;
 import io.quorate.resilience.Classification;
 import java.io.EOFException;
@@ -49,6 +50,8 @@ final class Attempt {
   private final List<Endpoint> unreachable = new ArrayList<>();
   private @Nullable Throwable lastRefusal;
   private @Nullable UpstreamConnection connection;
+  private @Nullable Visit visit;
+  private boolean hasTimedOut;
   private boolean isConnected;
   private boolean isResent;
   private boolean isOver;
@@ -85,14 +88,19 @@ final class Attempt {
     }
     isConnected = false;
     connection = null;
-    Endpoint endpoint = upstream.pick(unreachable);
-    if (endpoint == null) {
+    if (visit != null) {
+      visit.release();
+    }
+    Visits.Choice<Endpoint> choice = upstream.pick(call.visits(), unreachable);
+    if (choice == null) {
       if (unreachable.isEmpty()) {
         upstream.logFailure(call.routeName(), null, upstream.whyEmpty());
       }
       fail(UpstreamFailure.unsent(lastRefusal));
       return;
     }
+    Endpoint endpoint = choice.endpoint();
+    visit = choice.visit();
     UpstreamConnection next =
         isResent
             ? null
@@ -100,14 +108,17 @@ final class Attempt {
                 exchange.eventLoop(),
                 isRepeatable() ? UpstreamConnection.IDLE_NANOS_MAX : FRESH_NANOS);
     try {
-      next = next == null ? new UpstreamConnection(endpoint, exchange.eventLoop()) : next;
+      next =
+          next == null
+              ? new UpstreamConnection(endpoint, exchange.eventLoop(), exchange.buffers())
+              : next;
     } catch (ChannelException e) {
       upstream.logFailure(call.routeName(), endpoint, describe(e));
       fail(UpstreamFailure.unsent(e));
       return;
     }
     connection = next;
-    next.begin(this);
+    next.begin(this, choice.visit());
   }
 
   boolean isRepeatable() {
@@ -124,6 +135,10 @@ final class Attempt {
 
   private UpstreamConnection connection() {
     return requireNonNull(connection, "connection");
+  }
+
+  private Visit visit() {
+    return requireNonNull(visit, "visit");
   }
 
   void onConnected() {
@@ -152,6 +167,10 @@ final class Attempt {
     return isConnected && connection().isWritable();
   }
 
+  void onWritten() {
+    call.progress();
+  }
+
   void onWritable() {
     call.onUpstreamWritable();
   }
@@ -164,6 +183,7 @@ final class Attempt {
 
   /** Handles a part of the response, which the caller releases. */
   void onMessage(Object message) {
+    call.progress();
     if (response == null) {
       if (message instanceof HttpResponse head) {
         onHead(head);
@@ -196,13 +216,19 @@ final class Attempt {
           .fail(new IOException("a switch to a protocol that the client has not asked for"));
     } else if (status >= 200 || status == 101) {
       response = head;
+      // 501 and 505 concern the request, not the server's health.
+      if (status >= 500 && status != 501 && status != 505) {
+        visit().failed();
+      } else {
+        visit().succeeded();
+      }
       if (result == null) {
         call.choose(this);
       } else {
         result.complete(this);
       }
-    } else if (status != 100 && exchange.isWritable() && (result == null || !isRepeatable())) {
-      // The gateway has sent its own 100, and nothing may reach the client before a retry.
+    } else if (status != 100 && exchange.isWritable()) {
+      // The gateway has sent its own 100.
       exchange.interim(Http1Headers.endToEnd(head.headers()).status(head.status().codeAsText()));
     }
   }
@@ -210,16 +236,30 @@ final class Attempt {
   /** Classifies the response for the policy. May run on any thread. */
   Classification classification() {
     HttpResponse head = requireNonNull(response, "response");
-    return Classification.ofHttp(
-        head.status().code(), head.headers().get(HttpHeaderNames.RETRY_AFTER));
+    Classification found =
+        Classification.ofHttp(
+            head.status().code(), head.headers().get(HttpHeaderNames.RETRY_AFTER));
+    return found.kind() == Classification.Kind.FAILURE && visit().isReplaced()
+        ? found.uncounted()
+        : found;
+  }
+
+  /** Returns whether the response announces a large body. */
+  boolean isLargeDownload() {
+    HttpResponse head = requireNonNull(response, "response");
+    return !isBodiless(head.status().code())
+        && HttpUtil.getContentLength(head, 0L) > BufferBudget.SMALL_BYTES;
   }
 
   /** Makes this attempt's response the one that the client gets. */
-  void relay(HeaderEdits<AsciiString> edits) {
+  void relay(HttpRoute route) {
     isChosen = true;
     HttpResponse head = requireNonNull(response, "response");
     Http2Headers headers = Http1Headers.endToEnd(head.headers()).status(head.status().codeAsText());
-    edits.apply(headers::remove, headers::add);
+    if (route.replacement().isPresent()) {
+      new Redirects(exchange, route, connection().endpoint()).rewrite(headers);
+    }
+    route.responseHeaders().apply(headers::remove, headers::add);
     exchange.headers(headers, !isTunnel() && isBodiless(head.status().code()));
     for (int i = 0; i < held.size() && !isOver; i++) {
       if (held.get(i) instanceof Throwable cause) {
@@ -268,17 +308,24 @@ final class Attempt {
       exchange.reset();
     } else if (!lost.hasSent() && !lost.isReused()) {
       upstream.logFailure(call.routeName(), lost.endpoint(), describe(cause));
-      lost.endpoint().markDown();
+      visit().unreachable();
       unreachable.add(lost.endpoint());
       lastRefusal = cause;
       connect();
     } else if (!lost.hasSent()) {
       connect();
     } else if (mayResend(lost)) {
+      if (!lost.isReused()) {
+        visit().failed();
+      }
       isResent = true;
       connect();
     } else {
       upstream.logFailure(call.routeName(), lost.endpoint(), describe(cause));
+      // A server may close the connection of a client that uploads too slowly.
+      if (!exchange.isWaitingForBody()) {
+        visit().failed();
+      }
       fail(UpstreamFailure.badResponse());
     }
   }
@@ -306,11 +353,17 @@ final class Attempt {
     }
   }
 
-  void logTimeout() {
-    upstream.logFailure(
-        call.routeName(),
-        connection == null ? null : connection.endpoint(),
-        "no response within the timeout");
+  /** Records that the upstream has not responded within the route's timeout. */
+  void timedOut() {
+    hasTimedOut = true;
+    if (visit != null) {
+      visit.timedOut();
+    }
+    log("no response within the timeout");
+  }
+
+  void log(String why) {
+    upstream.logFailure(call.routeName(), connection == null ? null : connection.endpoint(), why);
   }
 
   /** Ends the attempt, and discards its connection unless that is back in the pool. Idempotent. */
@@ -321,8 +374,13 @@ final class Attempt {
     isOver = true;
     isConnected = false;
     held.forEach(ReferenceCountUtil::release);
+    if (visit != null) {
+      visit.abandoned();
+    }
     if (connection != null && isTunnel()) {
       connection.closeAfterWrites();
+    } else if (connection != null && hasTimedOut) {
+      connection.closeAfterConnecting();
     } else if (connection != null) {
       connection.close();
     }

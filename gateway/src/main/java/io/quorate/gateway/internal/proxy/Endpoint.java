@@ -4,7 +4,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
-import io.quorate.core.time.Ticker;
+import io.netty.util.NetUtil;
+import io.quorate.gateway.internal.health.EndpointHealth;
 import io.quorate.gateway.internal.http.LogThrottle;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
@@ -26,25 +26,25 @@ import org.jspecify.annotations.Nullable;
 final class Endpoint {
   static final int CONNECT_TIMEOUT_MILLIS = 3_000;
 
-  /** How long an endpoint is skipped after a failure to connect. */
-  private static final long DOWN_NANOS = TimeUnit.SECONDS.toNanos(2);
-
   private static final int HANDSHAKE_TIMEOUT_SECONDS = 10;
 
   private final InetSocketAddress address;
   private final @Nullable SslContext tls;
   private final String tlsName;
-  private final Ticker ticker = Ticker.system();
+  private final EndpointHealth health;
   private final LogThrottle failures = new LogThrottle();
 
   /** The most recently used connection comes first, so that surplus ones expire. */
   private final Map<EventLoop, Deque<UpstreamConnection>> pools = new ConcurrentHashMap<>();
 
-  private final AtomicLong probeNanos = new AtomicLong();
-  private volatile boolean isDown;
   private volatile boolean isClosed;
 
-  Endpoint(InetSocketAddress address, @Nullable SslContext tls, String tlsName) {
+  Endpoint(
+      InetSocketAddress address,
+      @Nullable SslContext tls,
+      String tlsName,
+      EndpointHealth.Group group) {
+    this.health = new EndpointHealth(group, address);
     this.address = address;
     this.tls = tls;
     this.tlsName = tlsName;
@@ -58,23 +58,15 @@ final class Endpoint {
     return failures;
   }
 
-  /** Returns whether a request may use the endpoint: it is up, or this request probes it. */
-  boolean claim() {
-    if (!isDown) {
-      return true;
-    }
-    long now = ticker.nanos();
-    long due = probeNanos.get();
-    return now - due >= 0 && probeNanos.compareAndSet(due, now + DOWN_NANOS);
+  EndpointHealth health() {
+    return health;
   }
 
-  void markUp() {
-    isDown = false;
-  }
-
-  void markDown() {
-    probeNanos.set(ticker.nanos() + DOWN_NANOS);
-    isDown = true;
+  /** Returns whether a host is this server's name or address. */
+  boolean isNamed(String host) {
+    return host.equalsIgnoreCase(tlsName)
+        || host.equalsIgnoreCase(address.getHostString())
+        || address.getAddress().equals(NetUtil.createInetAddressFromIpAddressString(host));
   }
 
   /** Returns a handler that verifies the server's name, or null for plain text. */
@@ -95,7 +87,7 @@ final class Endpoint {
   @Nullable UpstreamConnection borrow(EventLoop loop, long idleNanosMax) {
     UpstreamConnection connection = pool(loop).pollFirst();
     // Only a new connection shows that an endpoint is up again.
-    if (connection != null && (isDown || connection.idleNanos() > idleNanosMax)) {
+    if (connection != null && (health.isEjected() || connection.idleNanos() > idleNanosMax)) {
       connection.close();
       return null;
     }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * A route to a plain HTTP upstream, as configured.
  *
  * @param hosts in lower case: names, patterns such as {@code *.shop.example}, or {@link #ANY}
+ * @param replacement the prefix that the upstream gets instead of the path
  * @param tls reads the TLS files; throws {@link IllegalArgumentException} if one is unusable
  * @param rules the most specific first; the last one covers the whole route
  * @param place the position in the file, as the prefix of an error message
@@ -26,6 +27,7 @@ public record HttpRoute(
     List<String> hosts,
     RequestPath path,
     boolean stripsPrefix,
+    Optional<RequestPath> replacement,
     HttpTarget target,
     Supplier<ClientTls> tls,
     HeaderEdits<AsciiString> requestHeaders,
@@ -56,6 +58,7 @@ public record HttpRoute(
    *
    * @param method in upper case, or {@link #ANY}
    * @param timeout until the head of the response
+   * @param idleTimeout the longest silence within a body
    */
   public record Rule(
       RequestPath path,
@@ -63,21 +66,38 @@ public record HttpRoute(
       GuardRules guard,
       Optional<PolicyConfig> policy,
       Optional<Duration> timeout,
-      boolean isHidden) {}
+      Optional<Duration> idleTimeout,
+      boolean isHidden) {
+    private String line() {
+      return "  rule %s%s/**: %s"
+          .formatted(
+              method.equals(ANY) ? "" : method + " ",
+              path.literal(),
+              isHidden ? "hidden" : guard.describe(timeout, policy.isPresent()));
+    }
+  }
+
+  /** Returns the path and query for the upstream. */
+  String upstreamTarget(String sent, int pathLength) {
+    return stripsPrefix || replacement.isPresent()
+        ? path.replaceIn(sent, pathLength, replacement.map(RequestPath::literal).orElse(""))
+        : sent;
+  }
 
   /** Returns the access rules of the route and of all its rules. */
   public Stream<GuardRules> guards() {
     return rules.stream().map(Rule::guard);
   }
 
-  /** Describes the route for people, with a line for each host. */
+  /** Describes the route for people, with a line for each host and each rule. */
   public List<String> lines() {
     String canary = split.map(each -> ", canary " + each.target().text()).orElse("");
-    return hosts.stream()
-        .map(
-            host ->
-                "HTTP   %s%s/** → %s (%s%s)"
-                    .formatted(host, path.literal(), name, target.text(), canary))
-        .toList();
+    Stream<String> own =
+        hosts.stream()
+            .map(
+                host ->
+                    "HTTP   %s%s/** → %s (%s%s)"
+                        .formatted(host, path.literal(), name, target.text(), canary));
+    return Stream.concat(own, rules.reversed().stream().skip(1).map(Rule::line)).toList();
   }
 }

@@ -110,10 +110,7 @@ public final class HttpRoutes {
               .formatted(PercentText.ofBytes(method)));
       return Exchange.Listener.ANSWERED;
     }
-    return ProxyCall.start(
-        exchange,
-        binding,
-        binding.route.stripsPrefix() ? binding.route.path().stripFrom(target, pathLength) : target);
+    return ProxyCall.start(exchange, binding, binding.route.upstreamTarget(target, pathLength));
   }
 
   /** Returns whether the text is a token in upper case. */

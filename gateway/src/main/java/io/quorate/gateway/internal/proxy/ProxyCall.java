@@ -11,8 +11,12 @@ import io.netty.util.AsciiString;
 import io.quorate.gateway.internal.call.Canary;
 import io.quorate.gateway.internal.call.JsonError;
 import io.quorate.gateway.internal.guard.AccessControl;
+import io.quorate.gateway.internal.health.Visits;
+import io.quorate.gateway.internal.http.BufferBudget;
 import io.quorate.gateway.internal.http.Exchange;
+import io.quorate.gateway.internal.http.Head;
 import io.quorate.gateway.internal.http.HeaderEdits;
+import io.quorate.gateway.internal.http.IdleTimer;
 import io.quorate.gateway.internal.status.PercentText;
 import io.quorate.resilience.CallTimeoutException;
 import io.quorate.resilience.Classification;
@@ -35,9 +39,13 @@ import org.slf4j.LoggerFactory;
 final class ProxyCall implements Exchange.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ProxyCall.class);
 
+  /** More than back-pressure lets through, except within the window of an HTTP/2 stream. */
+  private static final int UNCONSUMED_BYTES_SMALL = 16 << 10;
+
   private final Exchange exchange;
   private final HttpRoutes.Binding binding;
-  private final RequestBody body = new RequestBody();
+  private final RequestBody body;
+  private final Visits visits;
 
   /** More than one only under a policy, with retries or hedging. */
   private final List<Attempt> attempts = new ArrayList<>(1);
@@ -45,12 +53,10 @@ final class ProxyCall implements Exchange.Listener {
   private @Nullable RequestHead head;
   private @Nullable Future<?> timer;
   private @Nullable Future<?> policyCall;
+  private @Nullable IdleTimer idleTimer;
 
   /** Bytes of the body that count against the client's window until an upstream takes them. */
   private int unconsumed;
-
-  /** Whether the call has waited for the client's body, rather than the upstream, most recently. */
-  private volatile boolean isWaitingForClient;
 
   private boolean isRequestComplete;
   private boolean hasResponse;
@@ -59,6 +65,8 @@ final class ProxyCall implements Exchange.Listener {
   private ProxyCall(Exchange exchange, HttpRoutes.Binding binding) {
     this.exchange = exchange;
     this.binding = binding;
+    this.body = new RequestBody(exchange.buffers());
+    this.visits = new Visits(exchange::isClientSlower);
   }
 
   /**
@@ -106,6 +114,11 @@ final class ProxyCall implements Exchange.Listener {
       JsonError.send(exchange, refusal);
       return;
     }
+    if (RequestHead.isLastHop(exchange)) {
+      finish();
+      exchange.headers(Head.empty().status(Head.OK), true);
+      return;
+    }
     RequestHead request;
     try {
       request = RequestHead.of(exchange, binding.route(), target, admitted);
@@ -114,20 +127,43 @@ final class ProxyCall implements Exchange.Listener {
       JsonError.send(exchange, 400, Code.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
       return;
     }
-    head = request;
-    Optional<Duration> timeout = binding.rule().timeout();
-    if (timeout.isPresent()) {
-      timer =
-          exchange
-              .eventLoop()
-              .schedule(this::expire, timeout.get().toNanos(), TimeUnit.NANOSECONDS);
+    boolean isLarge = request.bodyBytes() > BufferBudget.SMALL_BYTES;
+    if (exchange
+        .buffers()
+        .exceeds(isLarge ? BufferBudget.Level.REFUSE_LARGE : BufferBudget.Level.REFUSE_ALL)) {
+      refuseForMemory();
+      return;
     }
+    head = request;
+    startTimers();
+
     HttpRoutes.Backend backend = chooseVersion();
     if (backend.policy() == null) {
       begin(new Attempt(this, backend.upstream(), request, null));
     } else {
       callWith(backend.policy(), backend.upstream(), request);
     }
+  }
+
+  private void startTimers() {
+    Duration timeout = binding.rule().timeout().orElse(null);
+    if (timeout != null) {
+      timer = exchange.eventLoop().schedule(this::expire, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+    Duration idle = binding.rule().idleTimeout().orElse(null);
+    if (idle != null) {
+      idleTimer =
+          new IdleTimer(
+              exchange.eventLoop(),
+              idle,
+              () -> hasResponse ? exchange.isWritable() : !isRequestComplete,
+              this::expireIdle);
+    }
+  }
+
+  private void refuseForMemory() {
+    finish();
+    JsonError.send(exchange, exchange.buffers().refuse());
   }
 
   private HttpRoutes.Backend chooseVersion() {
@@ -181,12 +217,14 @@ final class ProxyCall implements Exchange.Listener {
     var unused = result.whenComplete((winner, failure) -> onLoop(() -> decided(winner, failure)));
   }
 
-  /** A client that uploads slowly must not open the circuit breaker for all others. */
+  /** Neither a slow client nor an ejected endpoint may open the circuit breaker for all others. */
   private @Nullable Classification classify(@Nullable Object outcome) {
-    if (outcome instanceof CallTimeoutException && isWaitingForClient) {
-      return Classification.ignored();
-    }
-    return outcome instanceof Attempt attempt ? attempt.classification() : null;
+    return switch (outcome) {
+      case Attempt attempt -> attempt.classification();
+      case CallTimeoutException timeout -> visits.classifyTimeout();
+      case UpstreamFailure failure -> visits.classifyFailure();
+      case null, default -> null;
+    };
   }
 
   private void begin(Attempt attempt) {
@@ -219,6 +257,14 @@ final class ProxyCall implements Exchange.Listener {
 
   /** Relays the response of one attempt, and aborts the others. */
   void choose(Attempt winner) {
+    // Only a GET can still be refused: any other request may have changed something by now.
+    if (winner.isLargeDownload()
+        && !exchange.tryReserveDownload()
+        && exchange.method().equals("GET")) {
+      refuseForMemory();
+      return;
+    }
+    body.discard();
     hasResponse = true;
     cancelTimer();
     if (attempts.size() > 1) {
@@ -227,14 +273,44 @@ final class ProxyCall implements Exchange.Listener {
       attempts.clear();
       attempts.add(winner);
     }
-    winner.relay(binding.route().responseHeaders());
+    winner.relay(binding.route());
   }
 
+  /**
+   * A complete request never gets 408, which invites a retry, because it may have been processed.
+   */
   private void expire() {
-    if (!attempts.isEmpty() && !isWaitingForClient) {
-      attempts.getLast().logTimeout();
+    timeOut(!isRequestComplete && exchange.isClientSlower());
+  }
+
+  private void expireIdle() {
+    if (hasResponse) {
+      attempts.getFirst().log("no data within the idle timeout");
+      finish();
+      exchange.reset();
+    } else {
+      timeOut(exchange.isWaitingForBody());
+    }
+  }
+
+  private void timeOut(boolean isClientsFault) {
+    if (isClientsFault) {
+      finish();
+      JsonError.send(
+          exchange, 408, Code.DEADLINE_EXCEEDED, "the body arrives too slowly (expected: its end)");
+      return;
+    }
+    if (!attempts.isEmpty()) {
+      attempts.getLast().timedOut();
     }
     fail(UpstreamFailure.timeout());
+  }
+
+  /** Records that bytes have moved in either direction. */
+  void progress() {
+    if (idleTimer != null) {
+      idleTimer.progress();
+    }
   }
 
   void fail(UpstreamFailure failure) {
@@ -245,6 +321,10 @@ final class ProxyCall implements Exchange.Listener {
   /** Releases everything that the call holds; the caller ends the response. */
   void finish() {
     isOver = true;
+    body.discard();
+    if (idleTimer != null) {
+      idleTimer.cancel();
+    }
     cancelTimer();
     if (policyCall != null) {
       policyCall.cancel(false);
@@ -267,6 +347,10 @@ final class ProxyCall implements Exchange.Listener {
     return binding.route().name();
   }
 
+  Visits visits() {
+    return visits;
+  }
+
   RequestBody body() {
     return body;
   }
@@ -281,10 +365,18 @@ final class ProxyCall implements Exchange.Listener {
       return;
     }
     unconsumed += data.readableBytes();
-    isWaitingForClient = false;
+    if (unconsumed > UNCONSUMED_BYTES_SMALL
+        && !hasResponse
+        && exchange.buffers().exceeds(BufferBudget.Level.REFUSE_GROWTH)) {
+      refuseForMemory();
+      return;
+    }
+    progress();
     body.add(data, bytesToKeep());
     for (int i = 0; i < attempts.size(); i++) {
-      attempts.get(i).send(data.retainedSlice(), false);
+      Attempt attempt = attempts.get(i);
+      // A slice that has to wait would keep its whole buffer, with the data of other streams.
+      attempt.send(attempt.isWritable() ? data.retainedSlice() : data.copy(), false);
     }
     onUpstreamWritable();
   }
@@ -305,7 +397,7 @@ final class ProxyCall implements Exchange.Listener {
       if (attempts.get(i).isWritable()) {
         int bytes = unconsumed;
         unconsumed = 0;
-        isWaitingForClient = !isRequestComplete;
+
         exchange.consumed(bytes);
         return;
       }
@@ -315,7 +407,7 @@ final class ProxyCall implements Exchange.Listener {
   @Override
   public void onEnd() {
     isRequestComplete = true;
-    isWaitingForClient = false;
+
     if (head != null && head.isChunked()) {
       attempts.forEach(attempt -> attempt.send(Unpooled.EMPTY_BUFFER, true));
     }
@@ -335,10 +427,8 @@ final class ProxyCall implements Exchange.Listener {
 
   @Override
   public void onStall() {
-    if (!isOver && !hasResponse && isWaitingForClient) {
-      finish();
-      JsonError.send(
-          exchange, 408, Code.DEADLINE_EXCEEDED, "the body arrives too slowly (expected: its end)");
+    if (!isOver && !hasResponse) {
+      timeOut(true);
     }
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.quorate.gateway.internal.http.BufferBudget;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,11 @@ final class RequestBody {
 
   private byte @Nullable [] bytes = EMPTY;
   private int size;
+  private final BufferBudget.Share memory;
+
+  RequestBody(BufferBudget budget) {
+    memory = budget.new Share();
+  }
 
   /**
    * Appends a part. Back-pressure bounds the parts that arrive before the request is sent.
@@ -27,14 +33,20 @@ final class RequestBody {
   void add(ByteBuf data, int bytesMax) {
     int length = data.readableBytes();
     if (bytes == null || size + length > bytesMax) {
-      bytes = null;
+      discard();
       return;
     }
     if (size + length > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(size + length, 2 * size));
+      memory.set(bytes.length);
     }
     data.getBytes(data.readerIndex(), bytes, size, length);
     size += length;
+  }
+
+  void discard() {
+    bytes = null;
+    memory.set(0);
   }
 
   boolean isReplayable() {

@@ -12,6 +12,7 @@ import io.quorate.gateway.internal.guard.AccessControl;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.Http1Headers;
 import io.quorate.gateway.internal.http.Http1Writer;
+import io.quorate.gateway.internal.http.ProxyHeaders;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ record RequestHead(
   private static final AsciiString FORWARDED = AsciiString.cached("forwarded");
   private static final AsciiString FOR = AsciiString.cached("x-forwarded-for");
   private static final AsciiString HOST = AsciiString.cached("x-forwarded-host");
+  private static final AsciiString PORT = AsciiString.cached("x-forwarded-port");
   private static final AsciiString PROTO = AsciiString.cached("x-forwarded-proto");
   private static final AsciiString PREFIX = AsciiString.cached("x-forwarded-prefix");
 
@@ -48,17 +50,6 @@ record RequestHead(
           "x-forwarded-host",
           "x-forwarded-proto");
 
-  /** Headers besides {@code x-forwarded-*} that servers believe to come from a proxy. */
-  private static final Set<AsciiString> FROM_PROXIES =
-      Http1Headers.names(
-          "client-ip",
-          "true-client-ip",
-          "x-client-ip",
-          "x-forwarded",
-          "x-original-url",
-          "x-real-ip",
-          "x-rewrite-url");
-
   boolean isChunked() {
     return bodyBytes < 0;
   }
@@ -66,6 +57,19 @@ record RequestHead(
   /** Returns whether it is known in advance that the request can be sent more than once. */
   boolean isRepeatable() {
     return isIdempotent && !isChunked() && bodyBytes <= RequestBody.REPLAY_BYTES_MAX;
+  }
+
+  /** Applies {@code Max-Forwards} (RFC 9110 §7.6.2): decrements it, or returns true if it is 0. */
+  static boolean isLastHop(Exchange exchange) {
+    if (!exchange.method().equals("OPTIONS")) {
+      return false;
+    }
+    String hops = exchange.request().get(HttpHeaderNames.MAX_FORWARDS, "").toString();
+    long left = hops.matches("\\d{1,18}") ? Long.parseLong(hops) : -1;
+    if (left > 0) {
+      exchange.request().setLong(HttpHeaderNames.MAX_FORWARDS, left - 1);
+    }
+    return left == 0;
   }
 
   /** Returns whether only the gateway decides on a header, which is named in lower case. */
@@ -134,9 +138,13 @@ record RequestHead(
       }
     }
     for (String name : admitted.keys()) {
-      out.header(
-          name,
-          requireNonNull(admitted.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER))));
+      String value =
+          requireNonNull(admitted.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER)));
+      if (isInternal(AsciiString.of(name))) {
+        out.header(name, value);
+      } else {
+        request.set(name, value); // A claim or a cookie's token, to which the route's edits apply.
+      }
     }
   }
 
@@ -150,11 +158,11 @@ record RequestHead(
       AsciiString name = hasUnderscore ? sent.replace('_', '-') : sent;
       if (name.startsWith(":")
           || isControlled(name)
+          || name.equals(PORT)
           || route.requestHeaders().drops(name)
           || (hasUnderscore && route.requestHeaders().drops(sent))
           || (route.stripsPrefix() && name.equals(PREFIX))
-          || ((!isTrusted || hasUnderscore)
-              && (name.startsWith("x-forwarded-") || FROM_PROXIES.contains(name)))) {
+          || ((!isTrusted || hasUnderscore) && ProxyHeaders.includes(name))) {
         continue;
       }
       if (name.equals(HttpHeaderNames.COOKIE)) { // RFC 9113 §8.2.3
@@ -190,6 +198,9 @@ record RequestHead(
     out.header(FORWARDED, forwarded).header(FOR, chain).header(PROTO, exchange.scheme());
     if (host != null) {
       out.header(HOST, host);
+    }
+    if (!route.requestHeaders().drops(PORT)) {
+      out.header(PORT, exchange.port());
     }
     if (route.stripsPrefix() && !route.requestHeaders().drops(PREFIX)) {
       out.header(PREFIX, prefix + route.path().literal());

@@ -115,13 +115,13 @@ public record RequestPath(String literal, String lenient) {
         && (whole.length() == prefix.length() || whole.charAt(prefix.length()) == '/');
   }
 
-  /** Removes this prefix from a request target that it covers, and leaves the rest as it is. */
-  String stripFrom(String target, int pathLength) {
+  /** Replaces this prefix in a request target that it covers, and leaves the rest as it is. */
+  String replaceIn(String target, int pathLength, String replacement) {
     int end = 0;
     for (int slash = literal.indexOf('/'); slash >= 0; slash = literal.indexOf('/', slash + 1)) {
       int next = target.indexOf('/', end + 1);
       end = next < 0 ? pathLength : Math.min(next, pathLength);
     }
-    return end == pathLength ? "/" + target.substring(end) : target.substring(end);
+    return (end == pathLength && replacement.isEmpty() ? "/" : replacement) + target.substring(end);
   }
 }

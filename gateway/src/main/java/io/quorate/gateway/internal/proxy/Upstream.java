@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.util.NetUtil;
+import io.quorate.core.time.Ticker;
+import io.quorate.gateway.internal.health.EndpointHealth;
+import io.quorate.gateway.internal.health.Visits;
 import io.quorate.gateway.internal.http.ClientTls;
 import io.quorate.gateway.internal.http.LogThrottle;
 import io.quorate.gateway.internal.status.PercentText;
@@ -15,14 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The endpoints of a target, with weighted round robin among those that are up. Thread-safe. */
+/** The endpoints of a target, with weighted round robin among the healthy ones. Thread-safe. */
 final class Upstream {
   private static final Logger LOG = LoggerFactory.getLogger(Upstream.class);
 
@@ -36,20 +38,26 @@ final class Upstream {
    * The endpoints at one moment.
    *
    * @param primary those with a weight
+   * @param candidates the primary ones, followed by the others
    * @param sums the running totals of their weights; empty if the weights are equal
    */
   @SuppressWarnings("ArrayRecordComponent") // Private, and never compared.
   private record Members(
-      Map<Discovery.Server, Endpoint> all, List<Endpoint> primary, long[] sums, String problem) {}
+      Map<Discovery.Server, Endpoint> all,
+      List<Endpoint> primary,
+      List<Endpoint> candidates,
+      long[] sums,
+      String problem) {}
 
   private final HttpTarget target;
   private final @Nullable SslContext tls;
   private final Optional<String> tlsName;
   private final Discovery discovery;
+  private final EndpointHealth.Group health;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final AtomicInteger turn = new AtomicInteger();
   private final LogThrottle failures = new LogThrottle();
-  private volatile Members members = new Members(Map.of(), List.of(), new long[0], "");
+  private volatile Members members = new Members(Map.of(), List.of(), List.of(), new long[0], "");
   private volatile boolean isClosed;
 
   Upstream(HttpTarget target, @Nullable ClientTls tls, Discovery discovery) {
@@ -57,6 +65,7 @@ final class Upstream {
     this.tls = tls == null ? null : tls.context(SslContextBuilder.forClient());
     this.tlsName = tls == null ? Optional.empty() : tls.name();
     this.discovery = discovery;
+    this.health = new EndpointHealth.Group(target.text(), Ticker.system());
     discovery.start(this::update);
   }
 
@@ -69,7 +78,7 @@ final class Upstream {
           server,
           known != null
               ? known
-              : new Endpoint(server.address(), tls, tlsName.orElse(server.name())));
+              : new Endpoint(server.address(), tls, tlsName.orElse(server.name()), health));
     }
     boolean hasWeights = weights.values().stream().anyMatch(weight -> weight > 0);
     var primary =
@@ -77,10 +86,13 @@ final class Upstream {
     long[] sums = primary.stream().mapToLong(Map.Entry::getValue).toArray();
     boolean areEqual = Arrays.stream(sums).distinct().count() <= 1;
     Arrays.parallelPrefix(sums, Long::sum);
+    List<Endpoint> weighted =
+        primary.stream().map(each -> requireNonNull(all.get(each.getKey()))).toList();
     members =
         new Members(
             all,
-            primary.stream().map(each -> requireNonNull(all.get(each.getKey()))).toList(),
+            weighted,
+            Stream.concat(weighted.stream(), all.values().stream()).distinct().toList(),
             areEqual ? new long[0] : sums,
             problem);
     gone.values().forEach(Endpoint::close);
@@ -96,32 +108,23 @@ final class Upstream {
   }
 
   /**
-   * Picks an endpoint; one that is down only if no other is left.
+   * Picks the endpoint for an attempt.
    *
-   * @param tried those that this request could not connect to
+   * @param unreachable those that this attempt could not connect to
    * @return null if the request should give up
    */
-  @Nullable Endpoint pick(List<Endpoint> tried) {
+  Visits.@Nullable Choice<Endpoint> pick(Visits visits, List<Endpoint> unreachable) {
     Members now = members;
-    for (int draws = now.primary.size(); draws > 0; draws--) {
-      Endpoint next = now.primary.get(draw(now));
-      if (!tried.contains(next) && next.claim()) {
-        return next;
-      }
-    }
     List<Endpoint> rest =
-        Stream.concat(now.primary.stream(), now.all.values().stream())
-            .distinct()
-            .filter(each -> !tried.contains(each))
-            .toList();
-    for (Endpoint each : rest) {
-      if (each.claim()) {
-        return each;
-      }
+        unreachable.isEmpty()
+            ? now.candidates
+            : now.candidates.stream().filter(each -> !unreachable.contains(each)).toList();
+    if (rest.isEmpty()
+        || (unreachable.size() >= TRIES_WHEN_DOWN
+            && rest.stream().allMatch(each -> each.health().isEjected()))) {
+      return null;
     }
-    return rest.isEmpty() || tried.size() >= TRIES_WHEN_DOWN
-        ? null
-        : rest.get(ThreadLocalRandom.current().nextInt(rest.size()));
+    return visits.select(() -> now.primary.get(draw(now)), rest, Endpoint::health);
   }
 
   private int draw(Members now) {

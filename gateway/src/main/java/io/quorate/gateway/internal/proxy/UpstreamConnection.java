@@ -19,9 +19,12 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import io.quorate.core.time.Ticker;
+import io.quorate.gateway.internal.health.Visit;
+import io.quorate.gateway.internal.http.BufferBudget;
 import io.quorate.gateway.internal.http.Http1Writer;
 import io.quorate.gateway.internal.http.Sockets;
 import io.quorate.gateway.internal.http.TurnFlush;
+import io.quorate.gateway.internal.http.WriteQueue;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
@@ -44,10 +47,14 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
   private final EventLoop loop;
   private final Channel channel;
   private final TurnFlush flush;
+  private final WriteQueue unsent;
   private final Ticker ticker = Ticker.system();
 
   /** Null while the connection is idle or closed. */
   private @Nullable Attempt attempt;
+
+  /** The attempt that waits for the connection to be established, even after it has timed out. */
+  private @Nullable Visit connecting;
 
   private long idleSinceNanos;
   private boolean isReused;
@@ -63,10 +70,11 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
    *
    * @throws ChannelException if the process has no file descriptor left
    */
-  UpstreamConnection(Endpoint endpoint, EventLoop loop) {
+  UpstreamConnection(Endpoint endpoint, EventLoop loop, BufferBudget budget) {
+    this.unsent = new WriteQueue(budget);
     this.endpoint = endpoint;
     this.loop = loop;
-    this.channel = Sockets.open(loop);
+    this.channel = Sockets.open(loop, budget);
     this.flush = new TurnFlush(loop, this::flushNow);
   }
 
@@ -91,7 +99,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
   }
 
   /** Serves an attempt, after connecting unless the connection comes from the pool. */
-  void begin(Attempt next) {
+  void begin(Attempt next, Visit visit) {
     attempt = next;
     hasSent = false;
     hasReceived = false;
@@ -99,12 +107,13 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
       next.onConnected();
       return;
     }
+    connecting = visit;
     channel.config().setConnectTimeoutMillis(Endpoint.CONNECT_TIMEOUT_MILLIS);
     // A server may respond and close before it has read the body; its response must still be read.
     channel.config().setOption(ChannelOption.AUTO_CLOSE, false);
     SslHandler tls = endpoint.newTlsHandler(channel.alloc());
     if (tls != null) {
-      channel.pipeline().addFirst(tls);
+      Sockets.encrypt(channel, tls);
       tls.handshakeFuture().addListener(this::established);
     }
     channel.pipeline().addLast(new Decoder(), this);
@@ -121,12 +130,15 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
   private void established(Future<?> result) {
     if (!result.isSuccess()) {
       fail(result.cause());
-    } else if (attempt != null) {
+    } else if (attempt == null) {
+      close();
+    } else {
+      connecting = null;
       long period = IDLE_NANOS_MAX / 2;
       Future<?> timer =
           loop.scheduleWithFixedDelay(this::expire, period, period, TimeUnit.NANOSECONDS);
       channel.closeFuture().addListener(closed -> timer.cancel(false));
-      endpoint.markUp();
+
       requireNonNull(attempt).onConnected();
     }
   }
@@ -139,7 +151,17 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
 
   /** Writes bytes at the end of this turn of the event loop, and releases them. */
   void write(ByteBuf data, boolean isChunked, boolean isEnd) {
-    Http1Writer.writeBody(channel, data, isChunked, isEnd);
+    int bytes = data.readableBytes();
+    unsent.add(bytes);
+    Http1Writer.writeBody(channel, data, isChunked, isEnd)
+        .addListener(
+            written -> {
+              unsent.remove(bytes);
+              if (written.isSuccess() && attempt != null) {
+                attempt.onWritten();
+                notifyIfWritable();
+              }
+            });
     flush.due();
   }
 
@@ -158,7 +180,13 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
   }
 
   boolean isWritable() {
-    return channel.isWritable();
+    return unsent.hasRoom() && channel.isWritable();
+  }
+
+  private void notifyIfWritable() {
+    if (attempt != null && isWritable()) {
+      attempt.onWritable();
+    }
   }
 
   void setReading(boolean isReading) {
@@ -186,7 +214,20 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
       endpoint.forget(loop, this);
     }
     attempt = null;
+    connecting = null;
     channel.close();
+  }
+
+  /**
+   * Closes the connection, but lets a connection attempt finish, because its result concerns the
+   * endpoint.
+   */
+  void closeAfterConnecting() {
+    if (connecting == null) {
+      close();
+    } else {
+      attempt = null;
+    }
   }
 
   /** Closes a tunnel after the bytes that are still buffered, if the server reads them in time. */
@@ -198,6 +239,9 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
 
   /** Closes the connection and notifies its attempt. */
   void fail(Throwable cause) {
+    if (connecting != null) {
+      connecting.unreachable();
+    }
     Attempt failed = attempt;
     close();
     if (failed != null) {
@@ -220,9 +264,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
-    if (attempt != null && channel.isWritable()) {
-      attempt.onWritable();
-    }
+    notifyIfWritable();
   }
 
   @Override

@@ -13,7 +13,11 @@ public final class PercentText {
 
   /** As {@code grpc-message} has it. */
   public static String encode(String text) {
-    return escape(new String(text.getBytes(UTF_8), ISO_8859_1).replace("%", "%25"), ' ');
+    String encoded = escape(new String(text.getBytes(UTF_8), ISO_8859_1).replace("%", "%25"), ' ');
+    // HTTP strips the spaces around a value, which would turn the name "admin " into "admin".
+    return encoded.startsWith(" ") || encoded.endsWith(" ")
+        ? encoded.replaceAll("^ | $", "%20")
+        : encoded;
   }
 
   /**

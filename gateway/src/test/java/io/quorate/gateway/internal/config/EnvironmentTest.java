@@ -45,7 +45,7 @@ class EnvironmentTest {
     }
     assertThatThrownBy(
             () -> read(directory, "services: [{name: a.B, to: a, timeout: !env SECRET}]"))
-        .hasMessageContaining("timeout: !env SECRET: its value is invalid (expected: a time")
+        .hasMessageContaining("timeout: !env SECRET: its value is invalid (expected: a duration")
         .hasMessageNotContaining("hunter2");
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.Metadata;
 import io.quorate.gateway.internal.guard.AccessControl;
 import io.quorate.gateway.internal.guard.Callers;
+import io.quorate.gateway.internal.guard.ClaimHeaders;
 import io.quorate.gateway.internal.guard.GuardRules;
 import io.quorate.gateway.internal.guard.Guards;
 import io.quorate.gateway.internal.http.Exchange;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,7 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What a rule inherits from its route. */
 @Timeout(300)
 class GuardFieldsTest {
-  private static final Callers CALLERS = new Callers(true, List.of(), Map.of());
+  private static final Callers CALLERS =
+      new Callers(true, List.of(), Map.of(), Optional.empty(), ClaimHeaders.NONE);
 
   private final Guards guards = new Guards();
   private volatile AccessControl guard = guards.of(GuardRules.none("none"));

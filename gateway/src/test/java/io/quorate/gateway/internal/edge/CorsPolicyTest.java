@@ -33,9 +33,15 @@ class CorsPolicyTest {
             .map(Cors::origin)
             .collect(Collectors.toSet());
     Cors with =
-        new Cors(new Cors.Config(origins, Cors.Credentials.ALLOWED), CorsPolicyTest::upstream);
+        new Cors(
+            new Cors.Config(origins, Cors.Credentials.ALLOWED),
+            CorsPolicyTest::upstream,
+            exchange -> null);
     Cors without =
-        new Cors(new Cors.Config(origins, Cors.Credentials.DENIED), CorsPolicyTest::upstream);
+        new Cors(
+            new Cors.Config(origins, Cors.Credentials.DENIED),
+            CorsPolicyTest::upstream,
+            exchange -> null);
     server =
         new HandlerServer(
             exchange ->

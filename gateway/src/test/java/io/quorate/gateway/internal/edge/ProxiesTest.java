@@ -10,6 +10,7 @@ import io.quorate.gateway.internal.http.Head;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,7 @@ class ProxiesTest {
 
   private static Proxies proxies(String network, String header) {
     return new Proxies(
-        new Proxies.Config(List.of(network), header),
+        new Proxies.Config(List.of(network), header, Optional.empty()),
         exchange -> {
           var proxy = exchange.trustedProxy();
           exchange.headers(

@@ -14,6 +14,7 @@ import com.nimbusds.jwt.SignedJWT;
 import io.quorate.gateway.internal.call.RouteTable;
 import io.quorate.gateway.internal.docs.DocsPages;
 import io.quorate.gateway.internal.guard.Callers;
+import io.quorate.gateway.internal.guard.ClaimHeaders;
 import io.quorate.gateway.internal.guard.GuardRules;
 import io.quorate.gateway.internal.guard.Guards;
 import io.quorate.gateway.internal.guard.TokenIssuer;
@@ -45,7 +46,12 @@ class RecordedCallerTest {
     SignedJWT token = new SignedJWT(new JWSHeader(JWSAlgorithm.ES256), JWTClaimsSet.parse(claims));
     token.sign(new ECDSASigner(key));
     Callers callers =
-        new Callers(true, List.of(new TokenIssuer("a", Set.of("b"), keys.toString())), Map.of());
+        new Callers(
+            true,
+            List.of(new TokenIssuer("a", Set.of("b"), keys.toString())),
+            Map.of(),
+            Optional.empty(),
+            ClaimHeaders.NONE);
     GuardRules rules =
         new GuardRules("docs", callers, false, List.of("docs"), Optional.empty(), Optional.empty());
     RouteTable routes = new RouteTable.Builder(JsonSettings.defaults()).build();

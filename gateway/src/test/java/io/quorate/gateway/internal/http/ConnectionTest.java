@@ -40,12 +40,14 @@ class ConnectionTest {
       new EmbeddedChannel(
           new WriteCoalescer(),
           new ProtocolSelector(
-              HttpLimits.defaults(),
-              new HttpDate(InstantSource.fixed(Instant.parse("2031-03-02T04:05:06.900Z"))),
-              exchange -> {
-                requests.add(exchange);
-                return new Cancellable();
-              }));
+              new ServerContext(
+                  HttpLimits.defaults(),
+                  new HttpDate(InstantSource.fixed(Instant.parse("2031-03-02T04:05:06.900Z"))),
+                  Violation.rejectBefore(
+                      exchange -> {
+                        requests.add(exchange);
+                        return new Cancellable();
+                      }))));
 
   private final class Cancellable implements Exchange.Listener {
     @Override
@@ -143,16 +145,19 @@ class ConnectionTest {
     receive(frame(HEADERS, END_OF_HEADERS, 1, REQUEST));
     answer(requests.getFirst());
 
-    assertThat(Frame.all(sent())).extracting(Frame::type).containsExactly(HEADERS, DATA, RESET);
+    assertThat(Frame.all(sent()))
+        .extracting(Frame::type)
+        .containsExactly(HEADERS, WINDOW_UPDATE, DATA);
   }
 
   @Test
   void stream_that_waits_leaves_the_window_of_the_connection_open() {
-    beginHttp2();
+    receive(PREFACE.getBytes(US_ASCII), frame(SETTINGS, 0, 0));
     byte[] data = frame(DATA, 0, 1, new byte[16_000]);
     receive(frame(HEADERS, END_OF_HEADERS, 1, REQUEST), data, data, data, data);
 
     assertThat(Frame.all(sent()))
+        .filteredOn(each -> each.type() != SETTINGS)
         .isNotEmpty()
         .allMatch(each -> each.type() == WINDOW_UPDATE && each.stream() == 0);
   }

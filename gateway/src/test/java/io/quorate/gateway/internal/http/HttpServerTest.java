@@ -45,7 +45,7 @@ class HttpServerTest {
   private volatile boolean isCancelled;
 
   private static HttpLimits limits(Duration idle) {
-    return new HttpLimits(1 << 10, 100, 64 << 10, idle, 4 << 20, 4 << 20, 100);
+    return new HttpLimits(1 << 10, 100, 64 << 20, idle, 4 << 20, 4 << 20, 100);
   }
 
   private Exchange.Listener handle(Exchange exchange) {
@@ -56,7 +56,8 @@ class HttpServerTest {
 
   private HttpServer start(Duration idle) throws IOException {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    return HttpServer.start(address, Optional.empty(), limits(idle), this::handle);
+    return HttpServer.start(
+        address, Optional.empty(), limits(idle), Violation.rejectBefore(this::handle));
   }
 
   /** Sends for as long as the client reads. */
@@ -143,7 +144,9 @@ class HttpServerTest {
     HttpDate date = new HttpDate(InstantSource.system());
     connection
         .pipeline()
-        .addLast(new WriteCoalescer(), new ProtocolSelector(limits(IDLE), date, this::handle));
+        .addLast(
+            new WriteCoalescer(),
+            new ProtocolSelector(new ServerContext(limits(IDLE), date, this::handle)));
     connection.writeInbound(Unpooled.wrappedBuffer(request));
 
     advance(connection, IDLE);

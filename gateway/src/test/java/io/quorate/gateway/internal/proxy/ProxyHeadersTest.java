@@ -255,7 +255,10 @@ class ProxyHeadersTest {
 
     for (String head : heads) {
       String responses = site.connect().send(head + "0||" + Site.head("GET /smuggled")).rest();
-      assertThat(responses).as(head).startsWith("HTTP/1.1 400 ").containsOnlyOnce("HTTP/1.1");
+      assertThat(responses)
+          .as(head)
+          .startsWith(head.contains("gzip, chunked") ? "HTTP/1.1 501 " : "HTTP/1.1 400 ")
+          .containsOnlyOnce("HTTP/1.1");
     }
     assertThat(site.a.connections).isEmpty();
   }

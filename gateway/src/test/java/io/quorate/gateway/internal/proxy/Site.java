@@ -25,7 +25,7 @@ final class Site implements AutoCloseable {
 
   final RawUpstream a = new RawUpstream("a");
   final RawUpstream b = new RawUpstream("b");
-  private final Path file;
+  final Path file;
   private final List<Wire> clients = new CopyOnWriteArrayList<>();
   private @Nullable Gateway gateway;
 

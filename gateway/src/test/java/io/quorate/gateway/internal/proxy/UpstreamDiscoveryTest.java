@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.etcd.EtcdNode;
+import io.quorate.gateway.internal.health.Visits;
 import io.quorate.gateway.internal.http.TlsIdentity;
 import io.quorate.harness.Ports;
 import io.quorate.registry.EtcdAddress;
@@ -59,7 +60,11 @@ class UpstreamDiscoveryTest {
     Upstream upstream =
         new Upstream(target, null, new Discovery(target, null, resolver, Duration.ZERO));
     Supplier<InetAddress> next =
-        () -> requireNonNull(upstream.pick(List.of())).address().getAddress();
+        () ->
+            requireNonNull(upstream.pick(new Visits(() -> false), List.of()))
+                .endpoint()
+                .address()
+                .getAddress();
 
     answers.put(List.of(loopback(1), loopback(2)));
     answers.put(List.of());

@@ -1,0 +1,68 @@
+package io.quorate.gateway.internal.guard;
+
+import io.grpc.Status;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.quorate.gateway.internal.http.Exchange;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a token from a cookie. Browsers attach cookies also to the requests that other sites cause,
+ * including WebSocket handshakes, so the cookie counts only if the request has a trusted source.
+ */
+final class TokenCookie {
+  private TokenCookie() {}
+
+  /**
+   * Returns the cookie's value, or null if the request has none.
+   *
+   * @throws io.grpc.StatusRuntimeException if the cookie must not be used
+   */
+  static @Nullable String read(Exchange exchange, String name) {
+    String token = null;
+    for (String each : String.join(";", exchange.request().getAll("cookie")).split(";", -1)) {
+      String cookie = each.strip();
+      if (cookie.startsWith(name + "=")) {
+        String value = cookie.substring(name.length() + 1).replace("\"", "");
+        if (token != null && !token.equals(value)) {
+          // A sibling domain can add a cookie of the same name, to sign the user in as someone
+          // else.
+          throw Refusals.invalidToken("several cookies named " + name + " (expected: one)");
+        }
+        token = value;
+      }
+    }
+    if (token != null && !hasTrustedSource(exchange)) {
+      throw Status.PERMISSION_DENIED
+          .withDescription(
+              "cookie %s: sent from another or an unknown origin (expected: the gateway's own, or one that cors allows with credentials)"
+                  .formatted(name))
+          .asRuntimeException();
+    }
+    return token;
+  }
+
+  private static boolean hasTrustedSource(Exchange exchange) {
+    Http2Headers request = exchange.request();
+    if (exchange.isOriginTrusted()) {
+      return true;
+    }
+    CharSequence site = request.get("sec-fetch-site");
+    if (site != null) {
+      // "none" stands for the address bar or a bookmark.
+      return "same-origin".contentEquals(site) || "none".contentEquals(site);
+    }
+    // Browsers omit Sec-Fetch-Site over plain HTTP, and some in WebSocket handshakes.
+    CharSequence source =
+        request.contains("origin") ? request.get("origin") : request.get("referer");
+    if (source == null) {
+      return (exchange.method().equals("GET") || exchange.method().equals("HEAD"))
+          && !request.contains("upgrade");
+    }
+    String own =
+        (exchange.scheme() + "://" + exchange.host())
+            .toLowerCase(Locale.ROOT)
+            .replaceFirst("^(?:(http:.*):80|(https:.*):443)$", "$1$2");
+    return (source + "/").startsWith(own + "/");
+  }
+}

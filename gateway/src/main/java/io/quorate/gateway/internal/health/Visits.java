@@ -1,0 +1,105 @@
+package io.quorate.gateway.internal.health;
+
+import io.quorate.resilience.Classification;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Selects the endpoints for the attempts of one request, and remembers them. Thread-safe. */
+public final class Visits {
+  /** How often the load balancer is asked for another endpoint. */
+  private static final int DRAWS_MAX = 8;
+
+  /** A selected endpoint, and the recipient of the attempt's outcome. */
+  public record Choice<E>(E endpoint, Visit visit) {}
+
+  private final BooleanSupplier isClientSlower;
+  private final List<Visit> visits = new ArrayList<>(1);
+
+  /** Creates the state of a request whose timeouts may be the client's fault. */
+  public Visits(BooleanSupplier isClientSlower) {
+    this.isClientSlower = isClientSlower;
+  }
+
+  /**
+   * Selects an endpoint, in this order: a healthy one from the load balancer that this request has
+   * not tried, one that it has tried, any other healthy one, and an ejected one. An endpoint that
+   * is due for a probe counts as healthy for a first attempt.
+   *
+   * @param next returns the load balancer's next choice
+   * @param all the candidates, including those that the load balancer keeps in reserve
+   */
+  public synchronized <E> Choice<E> select(
+      Supplier<E> next, List<E> all, Function<E, EndpointHealth> health) {
+    Function<E, Choice<E>> choose =
+        each ->
+            new Choice<>(
+                each,
+                new Visit(health.apply(each), () -> all.stream().map(health), isClientSlower));
+    Choice<E> tried = null;
+    for (int i = 0; i < DRAWS_MAX; i++) {
+      Choice<E> drawn = choose.apply(next.get());
+      if (!hasTried(drawn.visit.endpoint())) {
+        if (isAdmitted(drawn.visit)) {
+          return begin(drawn);
+        }
+      } else if (!drawn.visit.wasEjected()) {
+        tried = drawn;
+      }
+    }
+    if (tried != null) {
+      return begin(tried);
+    }
+    for (E each : all) {
+      Choice<E> other = choose.apply(each);
+      if (isAdmitted(other.visit)) {
+        return begin(other);
+      }
+    }
+    return begin(choose.apply(all.get(ThreadLocalRandom.current().nextInt(all.size()))));
+  }
+
+  private boolean hasTried(EndpointHealth endpoint) {
+    return !visits.isEmpty() && visits.stream().anyMatch(each -> each.endpoint().equals(endpoint));
+  }
+
+  private boolean isAdmitted(Visit visit) {
+    return !visit.wasEjected() || (visits.isEmpty() && visit.endpoint().admits(visit));
+  }
+
+  private <E> Choice<E> begin(Choice<E> choice) {
+    visits.add(choice.visit);
+    return choice;
+  }
+
+  private synchronized @Nullable Visit last() {
+    return visits.isEmpty() ? null : visits.getLast();
+  }
+
+  /**
+   * Classifies a timeout of the latest attempt for the route's policy; null leaves that to the
+   * policy. The endpoint is charged first: when many requests to it time out together, it must be
+   * ejected before they can open the circuit breaker of the whole route.
+   */
+  public @Nullable Classification classifyTimeout() {
+    if (isClientSlower.getAsBoolean()) {
+      return Classification.ignored();
+    }
+    Visit visit = last();
+    if (visit != null) {
+      visit.timedOut();
+    }
+    Classification failure = classifyFailure();
+    return failure == null ? null : failure.retryable();
+  }
+
+  /** Like {@link #classifyTimeout}, for another failure, which has already been reported. */
+  public @Nullable Classification classifyFailure() {
+    Visit visit = last();
+    return visit != null && visit.isReplaced() ? Classification.failure().uncounted() : null;
+  }
+}

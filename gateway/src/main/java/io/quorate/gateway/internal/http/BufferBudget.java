@@ -1,0 +1,128 @@
+package io.quorate.gateway.internal.http;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.netty.util.internal.PlatformDependent;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Accounts for the bytes that all requests together hold between clients and upstreams. The fuller
+ * it is, the more the gateway restricts; see {@link Level}. Thread-safe.
+ */
+public final class BufferBudget {
+  private static final Logger LOG = LoggerFactory.getLogger(BufferBudget.class);
+
+  /** A transfer of at most this size is small, and is served until the budget is full. */
+  public static final int SMALL_BYTES = 64 << 10;
+
+  /** Shares are counted in whole multiples of this, so small calls skip the shared counter. */
+  private static final int GRANULE_BYTES = 1 << 10;
+
+  /** How full the budget is, named for the restriction that applies beyond it. */
+  public enum Level {
+    /** Reads and write queues become small, and HTTP/2 windows shrink. */
+    BACK_PRESSURE(2),
+    /** Transfers that are known to be large get 503 before they begin. */
+    REFUSE_LARGE(6),
+    /** A request fails if it needs more memory and back-pressure cannot prevent that. */
+    REFUSE_GROWTH(7),
+    /** Every new request gets 503. */
+    REFUSE_ALL(8);
+
+    private final int eighths;
+
+    Level(int eighths) {
+      this.eighths = eighths;
+    }
+  }
+
+  private final long limitBytes;
+  private final AtomicLong usedBytes = new AtomicLong();
+  private final LogThrottle refusals = new LogThrottle();
+
+  /** Creates an unused budget. */
+  public BufferBudget(long limitBytes) {
+    this.limitBytes = limitBytes;
+  }
+
+  /**
+   * Returns half of the direct memory; the other half covers partly used buffers and the pool's
+   * fragmentation. A smaller heap counts instead, because gRPC messages wait there.
+   */
+  static long defaultBytes() {
+    return Math.min(PlatformDependent.maxDirectMemory(), Runtime.getRuntime().maxMemory()) / 2;
+  }
+
+  /** Returns the HTTP/2 window for each response of a gRPC service, under a budget of this size. */
+  public static int serviceWindow(long limitBytes) {
+    return Math.clamp(limitBytes / 2048, 32 << 10, 256 << 10);
+  }
+
+  /** Returns the size of the budget. */
+  public long limitBytes() {
+    return limitBytes;
+  }
+
+  /** Returns the bytes that are buffered or reserved. */
+  public long usedBytes() {
+    return usedBytes.get();
+  }
+
+  /** Returns whether a level's restriction applies. */
+  public boolean exceeds(Level level) {
+    return !fits(0, level);
+  }
+
+  boolean fits(long moreBytes, Level level) {
+    return usedBytes.get() + moreBytes <= limitBytes / 8 * level.eighths;
+  }
+
+  /** Logs that a request is refused, and returns the error for its client. */
+  public StatusRuntimeException refuse() {
+    long count = refusals.count();
+    if (count > 0) {
+      LOG.warn(
+          "gateway.buffers.exhausted limit={} used={} count={}", limitBytes, usedBytes(), count);
+    }
+    return Status.UNAVAILABLE
+        .withDescription("the gateway's buffers are full (expected: another attempt later)")
+        .asRuntimeException();
+  }
+
+  /** The bytes of one holder, which must return them all. Confined to one thread. */
+  public final class Share {
+    private long bytes;
+
+    /** Returns the bytes that are held. */
+    public long bytes() {
+      return bytes;
+    }
+
+    /** Records what is held now, whether it fits or not. */
+    public void set(long total) {
+      long granules = total / GRANULE_BYTES - bytes / GRANULE_BYTES;
+      bytes = total;
+      if (granules != 0) {
+        usedBytes.addAndGet(granules * GRANULE_BYTES);
+      }
+    }
+
+    /** Records further bytes, or returns some if the number is negative. */
+    public void add(long more) {
+      set(bytes + more);
+    }
+
+    /** Raises the share to at least this size; returns false if that would exceed the level. */
+    public boolean tryReserve(long total, Level level) {
+      // While others hold little, one share may exceed the level; else a large message never
+      // passes.
+      if (total > bytes && !fits(total - bytes, level) && usedBytes() - bytes > limitBytes / 8) {
+        return false;
+      }
+      set(Math.max(bytes, total));
+      return true;
+    }
+  }
+}

@@ -1,0 +1,311 @@
+package io.quorate.gateway.internal.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http2.Http2Headers;
+import org.jspecify.annotations.Nullable;
+
+/** One request of an HTTP/1.1 connection, or its tunnel after a 101 response. */
+// A write that fails closes the connection, which ends its requests.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class Http1Exchange extends Exchange {
+  /** A large body is written in parts: each one that leaves shows that the client reads. */
+  private static final int PART_BYTES = 64 << 10;
+
+  private final Http1Handler owner;
+  private final ChannelHandlerContext context;
+  private final HttpDate date;
+  private final IdleTracker body = new IdleTracker();
+  private final IdleTracker unread = new IdleTracker();
+  private @Nullable Linger linger;
+
+  private final boolean isOldVersion;
+
+  private boolean isKeptAlive;
+  private boolean hasResponseBegun;
+  private boolean isChunked;
+  private boolean isTunnel;
+
+  private boolean isResponseComplete;
+
+  /** Whether the whole response has left; the next request is read after that. */
+  private boolean isResponseSent;
+
+  Http1Exchange(
+      Http1Handler owner,
+      ChannelHandlerContext context,
+      ServerContext server,
+      HttpRequest request) {
+    super(
+        context.channel(),
+        server.buffers(),
+        RequestDecoder.headers(request),
+        RequestDecoder.isHttp10(request) ? "1.0" : "1.1",
+        RequestDecoder.hasBody(request));
+    this.isOldVersion = RequestDecoder.isHttp10(request);
+    this.owner = owner;
+    this.context = context;
+    this.date = server.date();
+    this.violation = RequestDecoder.violation(request);
+    this.isKeptAlive = HttpUtil.isKeepAlive(request) && !isOldVersion && violation == null;
+  }
+
+  boolean isTunnel() {
+    return isTunnel;
+  }
+
+  void closeAfterResponse() {
+    isKeptAlive = false;
+  }
+
+  void tick() {
+    if (unread.tick(!unsent.isEmpty())) {
+      context.close();
+    } else if (body.tick(isWaitingForBody())) {
+      listener.onStall();
+    }
+  }
+
+  void onRead() {
+    if (linger != null) {
+      linger.progress();
+    }
+  }
+
+  void onClosed() {
+    stopLingering();
+    if (!isResponseComplete) {
+      isResponseComplete = true;
+      cancelHandler();
+    }
+  }
+
+  void received(HttpContent content) {
+    if (content.decoderResult().isFailure()) {
+      rejectBody();
+      return;
+    }
+    int bytes = content.content().readableBytes();
+    body.received(bytes);
+    boolean isLast = content instanceof LastHttpContent;
+    if (isLast) {
+      completeRequest();
+    }
+    if (isResponseComplete || bytes == 0) {
+      readOn();
+    } else {
+      deliver(content.content());
+    }
+    if (isLast && !isResponseComplete) {
+      listener.onEnd();
+    } else if (isLast && isResponseSent) {
+      next();
+    }
+  }
+
+  private void rejectBody() {
+    violation = Violation.MALFORMED_BODY;
+    if (!hasResponseBegun && context.channel().isActive()) {
+      listener.onCancel();
+      listener = Listener.ANSWERED;
+      Violation.MALFORMED_BODY.sendTo(this);
+    } else if (!isResponseComplete) {
+      context.close();
+    }
+  }
+
+  void tunnelled(ByteBuf data) {
+    try {
+      if (!isResponseComplete) {
+        deliver(data);
+        context.channel().config().setAutoRead(unconsumed == 0);
+      }
+    } finally {
+      data.release();
+    }
+  }
+
+  private void readOn() {
+    if (isTunnel) {
+      context.channel().config().setAutoRead(true);
+    } else if (!isRequestComplete) {
+      owner.want();
+    }
+  }
+
+  @Override
+  void acceptMore(int bytes) {
+    if (unconsumed == 0) {
+      readOn();
+    }
+  }
+
+  @Override
+  public void interim(Http2Headers headers) {
+    if (!hasResponseBegun && !isResponseComplete && !isOldVersion) {
+      owner.writeHead(headers);
+    }
+  }
+
+  private void beginTunnel(Http2Headers headers) {
+    if (!request().contains(HttpHeaderNames.UPGRADE) || owner.hasWaitingInput()) {
+      // RFC 6455 §4.1: a client must wait for the response before it sends anything else.
+      context.close();
+      return;
+    }
+    isTunnel = true;
+    isKeptAlive = false;
+    headers.set(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET);
+    owner.writeHead(headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE));
+    context.pipeline().remove(RequestDecoder.class);
+  }
+
+  /** Writes all other parts. */
+  private ByteBuf lastPart(ByteBuf data) {
+    while (data.readableBytes() > PART_BYTES) {
+      write(data.readRetainedSlice(PART_BYTES), false);
+    }
+    return data;
+  }
+
+  private void write(ByteBuf data, boolean isEnd) {
+    int bytes = data.readableBytes();
+    unsent.add(bytes);
+    Http1Writer.writeBody(context, data, isChunked, isEnd)
+        .addListener(
+            written -> {
+              unsent.remove(bytes);
+              unread.progress();
+              if (isEnd && written.isSuccess()) {
+                responseSent();
+              } else if (isWritable()) {
+                listener.onWritable();
+              }
+            });
+  }
+
+  private void end(ByteBuf data) {
+    isResponseComplete = true;
+    unsent.unreserve();
+    write(lastPart(data), true);
+    owner.flushSoon();
+    if (!isRequestComplete) {
+      readOn();
+    }
+  }
+
+  private void responseSent() {
+    isResponseSent = true;
+    if (isRequestComplete) {
+      next();
+      return;
+    }
+    linger = new Linger(eventLoop(), () -> context.close());
+    if (!isValid() && !isEncrypted() && context.channel() instanceof DuplexChannel socket) {
+      socket.shutdownOutput();
+    }
+  }
+
+  private void stopLingering() {
+    if (linger != null) {
+      linger.cancel();
+    }
+  }
+
+  private void next() {
+    stopLingering();
+    if (isKeptAlive) {
+      owner.nextRequest();
+    } else {
+      context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+  }
+
+  @Override
+  public boolean isWritable() {
+    return !isResponseComplete && unsent.hasRoom() && context.channel().isWritable();
+  }
+
+  @Override
+  Response writer() {
+    return new Writer();
+  }
+
+  private final class Writer implements Response {
+    @Override
+    public void headers(Http2Headers headers, boolean isEnd) {
+      if (isResponseComplete) {
+        return;
+      }
+      hasResponseBegun = true;
+      date.addTo(headers);
+      if (Head.status(headers) == HttpResponseStatus.SWITCHING_PROTOCOLS.code()) {
+        beginTunnel(headers);
+        return;
+      }
+      boolean isBodiless = Head.forbidsBody(headers) || method().equals("HEAD");
+      if (isEnd && !isBodiless) {
+        headers.set(HttpHeaderNames.CONTENT_LENGTH, "0");
+      } else if (!isBodiless
+          && !isOldVersion
+          && !headers.contains(HttpHeaderNames.CONTENT_LENGTH)) {
+        isChunked = true;
+        headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
+      }
+      // What the client has not sent yet would have to be read before its next request.
+      isKeptAlive &= !owner.isDraining() && (isRequestComplete || !hasBody());
+      if (!isKeptAlive) {
+        headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+      }
+      owner.writeHead(headers);
+      if (isEnd || isBodiless) {
+        end(Unpooled.EMPTY_BUFFER);
+      }
+      if (isBodiless && !isEnd) {
+        eventLoop().execute(Http1Exchange.this::cancelUnlessDone);
+      }
+    }
+
+    @Override
+    public void data(ByteBuf data, boolean isEnd) {
+      if (isResponseComplete) {
+        data.release();
+      } else if (isEnd) {
+        end(data);
+      } else {
+        write(lastPart(data), false);
+        owner.flushSoon();
+      }
+    }
+
+    @Override
+    public void trailers(Http2Headers trailers) {
+      data(Unpooled.EMPTY_BUFFER, true);
+    }
+
+    @Override
+    public void reset() {
+      if (isResponseComplete) {
+        return;
+      }
+      isResponseComplete = true;
+      unsent.unreserve();
+      if (isOldVersion && context.channel().isActive()) {
+        // An orderly close would mark the end of the body, so send a TCP reset.
+        context.channel().config().setOption(ChannelOption.SO_LINGER, 0);
+      }
+      context.flush().close();
+    }
+  }
+}
