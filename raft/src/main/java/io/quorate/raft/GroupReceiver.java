@@ -3,6 +3,7 @@ package io.quorate.raft;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
 import io.quorate.raft.internal.EventLoop;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.transport.Receiver;
 import io.quorate.raft.transport.SnapshotSink;
 import io.quorate.raft.transport.TransportException;
@@ -16,8 +17,13 @@ record GroupReceiver(Map<Integer, JoinedGroup> groups, EventLoop loop) implement
 
   @Override
   public boolean receive(int group, long from, Message message) {
+    return receive(group, from, message, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public boolean receive(int group, long from, Message message, long stamp) {
     JoinedGroup joined = groups.get(group);
-    return joined == null || joined.runner().receive(from, message);
+    return joined == null || joined.runner().receive(from, message, stamp);
   }
 
   @Override
@@ -27,9 +33,14 @@ record GroupReceiver(Map<Integer, JoinedGroup> groups, EventLoop loop) implement
 
   @Override
   public void receiveStart(int group, long from, StartMessage message) {
+    receiveStart(group, from, message, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public void receiveStart(int group, long from, StartMessage message, long stamp) {
     JoinedGroup joined = groups.get(group);
     if (joined != null) {
-      joined.runner().run(replica -> replica.receive(from, message));
+      joined.runner().run(replica -> replica.receive(from, message, stamp));
     }
   }
 
@@ -45,7 +56,10 @@ record GroupReceiver(Map<Integer, JoinedGroup> groups, EventLoop loop) implement
   public SnapshotSink snapshot(int group, long from, Message.InstallSnapshot install) {
     JoinedGroup joined = groups.get(group);
     if (joined == null) {
-      return new NoSuchGroup(group);
+      return new Refusing("group %d is not on this node".formatted(group));
+    }
+    if (!joined.replica().acceptsSnapshotFrom(from)) {
+      return new Refusing("the sender is not known as a leader of group " + group);
     }
     return new Installing(joined, from, install, joined.stored().incoming(install));
   }
@@ -85,9 +99,9 @@ record GroupReceiver(Map<Integer, JoinedGroup> groups, EventLoop loop) implement
     }
   }
 
-  private record NoSuchGroup(int group) implements SnapshotSink {
+  private record Refusing(String why) implements SnapshotSink {
     private IOException none() {
-      return new IOException("group %d is not on this node".formatted(group));
+      return new IOException(why);
     }
 
     @Override

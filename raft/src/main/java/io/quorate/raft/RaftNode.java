@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,8 +38,10 @@ import org.slf4j.LoggerFactory;
  * caller that stops waiting must treat the outcome as unknown.
  *
  * <p><b>Threads.</b> All methods may be called from any platform or virtual thread, and none of
- * them blocks. Futures complete on the state machine's thread, so run slow or blocking
- * continuations on your own executor.
+ * them blocks. Results arrive on the state machine's thread, and failures also on the consensus
+ * thread, so run slow or blocking continuations on your own executor. While this node's state
+ * machine is {@linkplain NodeHealth#isBehind behind}, the results of forwarded proposals arrive on
+ * virtual threads.
  */
 public final class RaftNode {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
@@ -89,7 +92,7 @@ public final class RaftNode {
    * Registers a listener that receives the current role and then, in order, every change of role,
    * term or leader. The listener runs on the state machine's thread between commands, so it may
    * access the state, but it must return quickly. A new leader may not have applied all earlier
-   * commands yet; the commands of its own term are applied after them.
+   * commands yet; see {@link #onLeaderReady}.
    *
    * @param listener the listener; an exception that it throws is logged and otherwise ignored
    */
@@ -98,7 +101,23 @@ public final class RaftNode {
     runner.listen(change -> runner.machine().execute(() -> tell(listener, change)));
   }
 
-  private void tell(Consumer<RoleChange> listener, RoleChange change) {
+  /**
+   * Registers a listener that is called once in each term that this node leads, as soon as it has
+   * applied all commands of earlier terms, or immediately if it already has. Start leader-only work
+   * here, and stop it on the next {@linkplain #onRoleChange role change}; both events arrive in
+   * order on the state machine's thread.
+   *
+   * @param listener receives the term, which can serve as a fencing token; must return quickly
+   */
+  public void onLeaderReady(LongConsumer listener) {
+    requireNonNull(listener, "listener");
+    runner.run(
+        replica ->
+            replica.onLeaderReady(
+                term -> runner.machine().execute(() -> tell(listener::accept, term))));
+  }
+
+  private <T> void tell(Consumer<T> listener, T change) {
     try {
       listener.accept(change);
     } catch (RuntimeException e) {
@@ -143,13 +162,14 @@ public final class RaftNode {
           () ->
               transport
                   .call(group, refused.leader(), command.slice())
-                  .handle(
+                  .handleAsync(
                       (answer, failure) -> {
                         if (failure == null) {
                           return Answers.result(answer);
                         }
                         throw Forwarded.outcome(refused, failure);
-                      });
+                      },
+                      runner.results());
       return telemetry == null ? call.get() : telemetry.forward(refused.leader(), call);
     }
     return CompletableFuture.failedFuture(cause);
@@ -291,6 +311,13 @@ public final class RaftNode {
                     replica.stopped(),
                     Duration.ofNanos(replica.diskWaitNanos()),
                     runner.silences())));
+    return result;
+  }
+
+  /** Returns whether the state machine keeps up, and which peers belong to another group. */
+  public CompletableFuture<NodeHealth> health() {
+    CompletableFuture<NodeHealth> result = new CompletableFuture<>();
+    runner.run(replica -> result.complete(replica.health()));
     return result;
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.FileSystemDisk;
 import io.quorate.core.wal.WalRuntime;
 import io.quorate.raft.core.Role;
+import io.quorate.raft.internal.DurableStore;
 import io.quorate.raft.internal.EventLoop;
 import io.quorate.raft.internal.GroupRunner;
 import io.quorate.raft.internal.SnapshotExecutor;
@@ -205,7 +206,9 @@ public final class RaftServer implements AutoCloseable {
    * @param members the initial membership, which must be the same on all initial members, or {@link
    *     Membership#NONE} for a node that will be added to a running group. Ignored if the directory
    *     already contains the group
-   * @param machine an empty state machine, into which the latest snapshot and the log are replayed
+   * @param machine an empty state machine, into which the latest snapshot and the log are replayed,
+   *     or a {@link DurableStateMachine}, which continues at its last commit
+   * @throws StateMismatchException if a durable state machine does not fit this node's log
    * @throws IllegalStateException if the group is already joined or the server is closed
    * @throws io.quorate.raft.storage.VoteLostException if the node's term and vote cannot be read
    */
@@ -244,6 +247,7 @@ public final class RaftServer implements AutoCloseable {
       throw new IllegalStateException("group: %d is open (expected: once)".formatted(group));
     }
     StoredReplica stored = stores.take(group, members);
+    StateMachine opened = DurableStore.open(machine, group, stored.restored(), stored);
     EventLoop apply =
         EventLoop.plain("quorate-raft-apply-%d-%d".formatted(config.node(), group), this::failed);
     GroupRunner runner =
@@ -253,7 +257,7 @@ public final class RaftServer implements AutoCloseable {
         new RaftNode(group, config.node(), config.forwarding(), runner, transport, watching);
     Lanes lanes = new Lanes(runner.lane(), apply, slow);
     CompletableFuture<Replica> started = new CompletableFuture<>();
-    loop.execute(() -> start(replica, stored, machine, lanes, runner, watching, started));
+    loop.execute(() -> start(replica, stored, opened, lanes, runner, watching, started));
     try {
       var snapshots =
           new SnapshotExecutor(

@@ -19,8 +19,9 @@ import java.nio.ByteBuffer;
  * <p><b>Threads.</b> {@link #apply}, {@link #snapshot}, {@link #restore} and the lookups of {@link
  * RaftNode#read} are called in order, by one thread at a time, so the state needs no locks.
  *
- * <p><b>Durability.</b> The state may be kept in memory only. After a restart it is restored from
- * the latest snapshot, and the later commands are applied again.
+ * <p><b>Durability.</b> The state is kept in memory, and is empty when the node joins. After a
+ * restart it is restored from the latest snapshot, and the later commands are applied again. For a
+ * state on disk, implement {@link DurableStateMachine}.
  */
 public interface StateMachine {
 
@@ -30,7 +31,8 @@ public interface StateMachine {
    * @param index the index of the command's log entry; strictly increasing, but not necessarily
    *     consecutive
    * @param command a read-only buffer, which must not be retained after the call
-   * @return the result to return to the caller of {@link RaftNode#propose}
+   * @return the result to return to the caller of {@link RaftNode#propose}; null is treated as an
+   *     empty result
    */
   byte[] apply(long index, ByteBuffer command);
 
@@ -66,7 +68,7 @@ public interface StateMachine {
 
     /**
      * Serializes the state. The output must be deterministic: nodes that have applied the same
-     * commands must write the same bytes.
+     * commands must write the same bytes. A {@link DurableStateMachine} is exempt.
      *
      * @throws IOException if writing to {@code out} fails
      */

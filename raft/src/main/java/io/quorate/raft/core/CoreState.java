@@ -16,6 +16,9 @@ final class CoreState {
    */
   static final int NO_ROOM = Integer.MIN_VALUE;
 
+  /** The priority of a node whose state machine could not answer soon: the lowest but one. */
+  static final int BEHIND = NO_ROOM + 1;
+
   final CoreConfig config;
   final long self;
   final LogIndex log;
@@ -60,6 +63,12 @@ final class CoreState {
   /** Whether the disk takes commands. */
   boolean hasRoom = true;
 
+  /** Whether the state machine is restoring, or far behind in applying. */
+  boolean isMachineBehind;
+
+  /** Whether the state machine has been unable to answer for so long that a leader hands over. */
+  boolean isMachineStuck;
+
   /** Whether the disk has failed. */
   boolean failed;
 
@@ -102,7 +111,18 @@ final class CoreState {
   }
 
   int priority() {
-    return hasRoom ? Math.max(config.priority(), NO_ROOM + 1) : NO_ROOM;
+    // A leader keeps its priority: under load it would otherwise hand over at every short delay.
+    boolean isLastChoice = isMachineBehind && role != Role.LEADER;
+    return !hasRoom ? NO_ROOM : isLastChoice ? BEHIND : Math.max(config.priority(), BEHIND + 1);
+  }
+
+  /**
+   * A node whose state machine is behind lets all others campaign first. Delays never affect
+   * safety.
+   */
+  boolean isElectionDue() {
+    boolean yields = isMachineBehind && log.membership().voters().size() > 1;
+    return now - electionDeadline >= (yields ? 3 * electionNanos : 0);
   }
 
   /** Whether this node may become leader. */

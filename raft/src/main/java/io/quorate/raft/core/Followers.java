@@ -5,11 +5,17 @@ import io.quorate.raft.quorum.Ballots.Ballot;
 import io.quorate.raft.quorum.JointQuorum;
 import io.quorate.raft.quorum.NodeIds;
 import io.quorate.raft.quorum.VoteResult;
+import java.util.Comparator;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The progress of all other members, in the order of their ids. */
 final class Followers {
+  private static final Comparator<Progress> SUCCESSION =
+      Comparator.comparing(Followers::canServe)
+          .thenComparingLong(Progress::match)
+          .thenComparingInt(Progress::priority);
+
   private final CoreState state;
   private final IncarnationHandshake starts;
   private NodeIds others = NodeIds.none();
@@ -156,7 +162,10 @@ final class Followers {
     return of != null && state.now - of.lastActiveNanos() < state.electionNanos();
   }
 
-  /** The active voter with the highest match index; null if no voter is active. */
+  /**
+   * The active voter that should lead next: one that can serve, with the most complete log; null if
+   * no voter is active.
+   */
   @Nullable Progress best() {
     return best(state.log.membership().voters());
   }
@@ -167,13 +176,16 @@ final class Followers {
     for (Progress each : progress) {
       if (voters.contains(each.node())
           && isActive(each.node())
-          && (best == null
-              || each.match() > best.match()
-              || (each.match() == best.match() && each.priority() > best.priority()))) {
+          && (best == null || SUCCESSION.compare(each, best) > 0)) {
         best = each;
       }
     }
     return best;
+  }
+
+  /** Returns whether a member could answer soon after its election. */
+  static boolean canServe(Progress member) {
+    return member.state() == Progress.State.REPLICATE && member.priority() > CoreState.BEHIND;
   }
 
   /**

@@ -255,7 +255,9 @@ final class Leader {
       return false;
     }
     state.heardNanos = state.now;
-    if (state.hasRoom) {
+    if (state.isMachineStuck) {
+      handover.toVoterThatCanServe();
+    } else if (state.hasRoom) {
       handover.toHigherPriority();
     } else {
       handover.toVoterWithRoom();

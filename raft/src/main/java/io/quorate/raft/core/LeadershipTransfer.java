@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Leadership transfer (thesis §3.10): the leader refuses new proposals, brings the target up to
- * date and then tells it to campaign at once. Started by a request, by a disk that hangs or is
- * full, or because a voter of higher priority has caught up.
+ * date and then tells it to campaign at once. Started by a request, by a stuck state machine, by a
+ * disk that hangs or is full, or because a voter of higher priority has caught up.
  */
 final class LeadershipTransfer {
   private final CoreState state;
@@ -99,6 +99,18 @@ final class LeadershipTransfer {
     // complete log has them.
     leave();
     return true;
+  }
+
+  /** If a command is slow on every node, no voter can serve, and an election would not help. */
+  void toVoterThatCanServe() {
+    Progress best = followers.best();
+    if (to == 0
+        && best != null
+        && state.now - nextAttempt >= 0
+        && best.round() > 0
+        && Followers.canServe(best)) {
+      start(best);
+    }
   }
 
   void toHigherPriority() {

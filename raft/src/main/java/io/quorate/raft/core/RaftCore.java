@@ -201,7 +201,7 @@ public final class RaftCore {
       if (!leader.tick()) {
         follow(state.term, 0);
       }
-    } else if (state.now - state.electionDeadline >= 0) {
+    } else if (state.isElectionDue()) {
       elections.preCampaign();
     }
   }
@@ -388,6 +388,17 @@ public final class RaftCore {
    */
   public void room(boolean hasRoom) {
     state.hasRoom = hasRoom;
+  }
+
+  /**
+   * Sets the condition of the state machine.
+   *
+   * @param isBehind whether this node should lead only if no other can
+   * @param isStuck whether, as the leader, it should hand over to a voter that is not behind
+   */
+  public void machine(boolean isBehind, boolean isStuck) {
+    state.isMachineBehind = isBehind;
+    state.isMachineStuck = isStuck;
   }
 
   /**

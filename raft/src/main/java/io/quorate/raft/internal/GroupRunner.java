@@ -62,7 +62,7 @@ public final class GroupRunner {
   /** Whether the replica had any input in this turn; used by the loop only. */
   private boolean stirred;
 
-  private @Nullable Replica replica;
+  private volatile @Nullable Replica replica;
 
   /**
    * Creates a runner; its replica is set by {@link #start}.
@@ -91,6 +91,20 @@ public final class GroupRunner {
   /** The state machine's thread. */
   public Executor machine() {
     return machine;
+  }
+
+  /**
+   * Returns the executor for the results of forwarded proposals. A continuation must not block the
+   * network's thread, and a result need not wait for a state machine that is behind.
+   */
+  public Executor results() {
+    return task -> {
+      if (replica().isBehind()) {
+        Thread.startVirtualThread(task);
+      } else {
+        machine.execute(task);
+      }
+    };
   }
 
   /** Sets the replica; on the loop. */
@@ -182,7 +196,7 @@ public final class GroupRunner {
   }
 
   /** Queues a message, if there is room for it; any thread. */
-  public boolean receive(long from, Message message) {
+  public boolean receive(long from, Message message, long stamp) {
     long bytes = bytes(message);
     if (inboxBytes.get() > 0 && inboxBytes.get() + bytes > inboxBytesMax) {
       return false;
@@ -193,7 +207,7 @@ public final class GroupRunner {
             () -> {
               inboxBytes.addAndGet(-bytes);
               heardNanos.computeIfAbsent(from, first -> new long[1])[0] = tickNanos;
-              replica().receive(from, message);
+              replica().receive(from, message, stamp);
             });
     return true;
   }

@@ -18,7 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param self the node that has asked; it is among the answers
  * @param failures by id, why a node has not answered
  */
-record GroupDiagnosis(String self, Map<String, NodeReport> answers, Map<String, String> failures) {
+record GroupDiagnosis(
+    String self,
+    Map<String, NodeReport> answers,
+    Map<String, String> failures,
+    Map<String, HealthNote> notes) {
+  static final String FOREIGN =
+      "has the history of another group, and is refused: decide which history to keep; on the nodes of the other, delete the group's data and join with Membership.NONE";
+
   private static final long SLOW_DISK_MILLIS = 1_000;
   private static final long LAG_MAX = 10_000;
   private static final long FREE_BYTES_MIN = 256 << 20;
@@ -151,7 +158,14 @@ record GroupDiagnosis(String self, Map<String, NodeReport> answers, Map<String, 
     return spare == 0 ? "the next failure stops this group" : spare + " more may fail";
   }
 
+  private HealthNote note(String id) {
+    return notes.getOrDefault(id, HealthNote.NONE);
+  }
+
   private String ofMissing(String id) {
+    if (note(id).isForeignTo(note(self))) {
+      return FOREIGN;
+    }
     return "does not answer (%s): %s"
         .formatted(
             failures.getOrDefault(id, "not asked"),
@@ -173,6 +187,11 @@ record GroupDiagnosis(String self, Map<String, NodeReport> answers, Map<String, 
           + ReportText.time(node.diskWaitMillis())
           + " for its disk: check the disk, or replace the node";
     }
+    if (note(node.id()).stallMillis() > 0) {
+      return "has a state machine that has made no progress for "
+          + ReportText.time(note(node.id()).stallMillis())
+          + ": see the stack in its raft.machine.stalled warning, or restart it";
+    }
     if (isSilent(node.id())) {
       return "is running, but the leader receives no messages from it: check addresses, firewall"
           + " and certificates in both directions";
@@ -191,6 +210,9 @@ record GroupDiagnosis(String self, Map<String, NodeReport> answers, Map<String, 
     }
     if (node.commitIndex() - node.appliedIndex() > LAG_MAX) {
       return "applies commands more slowly than they arrive: check its state machine";
+    }
+    if (note(node.id()).isBehind()) {
+      return "is restoring or applying a backlog, and leads only if no other node can: wait";
     }
     return node.freeBytes() >= 0 && node.freeBytes() < FREE_BYTES_MIN
         ? "has only " + ReportText.size(node.freeBytes()) + " of disk left: free space"

@@ -9,6 +9,7 @@ import io.quorate.raft.transport.grpc.OperatorPort;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -78,13 +79,33 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
   }
 
   NodeReport report(int group, long node, @Nullable PeerAddress address) {
-    return requireNonNull(
+    return report(group, node, address, new HashMap<>());
+  }
+
+  /**
+   * The report of a node from another group is rejected: its term and its members would mislead.
+   */
+  private NodeReport report(
+      int group, long node, @Nullable PeerAddress address, Map<String, HealthNote> notes) {
+    Reply reply =
         call(
-                node,
-                address,
-                new Request(Request.Command.REPORT, group, 0, null, false, 1, null, List.of()),
-                ANSWER_TIME)
-            .node());
+            node,
+            address,
+            new Request(Request.Command.REPORT, group, 0, null, false, 1, null, List.of()),
+            ANSWER_TIME);
+    HealthNote note = HealthNote.parse(reply.text());
+    notes.put(NodeReport.text(node), note);
+    if (note.isForeignTo(health(group))) {
+      throw new OperatorException(
+          Reason.REFUSED, "node " + NodeReport.text(node) + " " + GroupDiagnosis.FOREIGN);
+    }
+    return requireNonNull(reply.node());
+  }
+
+  HealthNote health(int group) {
+    return HealthNote.of(
+        TimeLimit.of(ANSWER_TIME)
+            .await(node(group).health(), "the consensus thread does not answer"));
   }
 
   /** Asks all members at once, and then those that only they know of. */
@@ -92,7 +113,10 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
     NodeReport own = own(group);
     GroupDiagnosis survey =
         new GroupDiagnosis(
-            own.id(), new ConcurrentHashMap<>(Map.of(own.id(), own)), new ConcurrentHashMap<>());
+            own.id(),
+            new ConcurrentHashMap<>(Map.of(own.id(), own)),
+            new ConcurrentHashMap<>(),
+            new ConcurrentHashMap<>(Map.of(own.id(), health(group))));
     Set<String> asked = new HashSet<>(Set.of(own.id()));
     while (true) {
       List<String> next = survey.best().members().keySet().stream().filter(asked::add).toList();
@@ -107,7 +131,9 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
                   id ->
                       survey
                           .answers()
-                          .put(NodeReport.text(id), report(group, id, addresses.all().get(id)))));
+                          .put(
+                              NodeReport.text(id),
+                              report(group, id, addresses.all().get(id), survey.notes()))));
     }
   }
 

@@ -4,6 +4,8 @@ import io.quorate.core.tx.codec.PayloadException;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftServer;
 import io.quorate.raft.ServerConfig;
+import io.quorate.raft.log.SnapshotMark;
+import io.quorate.raft.membership.Membership;
 import io.quorate.raft.operator.OperatorException.Reason;
 import io.quorate.raft.storage.SnapshotStore;
 import io.quorate.raft.transport.grpc.GrpcTransport;
@@ -11,13 +13,17 @@ import io.quorate.raft.transport.grpc.OperatorPort;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -169,7 +175,10 @@ public final class OperatorService implements AutoCloseable {
     return switch (request.command()) {
       case STATUS ->
           new Reply(null, "", null, nodes.survey(group).report(group, nodes.addresses().all()));
-      case REPORT -> new Reply(null, "", nodes.own(group), null);
+      case REPORT -> {
+        NodeReport own = nodes.own(group);
+        yield new Reply(null, nodes.health(group).text(), own, null);
+      }
       case ADDRESSES -> {
         nodes.addresses().merge(request.addresses());
         yield Reply.done("");
@@ -209,13 +218,24 @@ public final class OperatorService implements AutoCloseable {
     String late =
         "the snapshot is not written yet; if it has failed, the node has logged"
             + " raft.snapshot.failed";
-    time.until(() -> nodes.own(group).snapshotIndex() >= own.appliedIndex(), late);
-    return nodes
-        .server()
-        .snapshotDirectory(group)
-        .resolve(SnapshotStore.fileName(time.await(node.status(), late).snapshot()))
-        .toAbsolutePath()
-        .toString();
+    // The status also counts the checkpoints of a durable state machine, which have no such file.
+    Path directory = nodes.server().snapshotDirectory(group).toAbsolutePath();
+    time.until(
+        () ->
+            nodes.own(group).snapshotIndex() >= own.appliedIndex()
+                && newestSnapshot(directory, own.appliedIndex()).isPresent(),
+        late);
+    return newestSnapshot(directory, own.appliedIndex()).orElseThrow().toString();
+  }
+
+  private static Optional<Path> newestSnapshot(Path directory, long indexMin) {
+    String oldest =
+        SnapshotStore.fileName(new SnapshotMark(Math.max(1, indexMin), 1, Membership.NONE));
+    return Stream.ofNullable(directory.toFile().list())
+        .flatMap(Stream::of)
+        .filter(name -> name.endsWith(".snapshot") && name.compareTo(oldest) >= 0)
+        .max(Comparator.naturalOrder())
+        .map(directory::resolve);
   }
 
   private String drop(int group, boolean acceptsRisk, TimeLimit time) {

@@ -40,18 +40,15 @@ record Admission(ReplicaConfig config, RaftCore core, ReplicaStore store, Snapsh
             append.boot());
   }
 
-  /** Why no proposal is taken while the entries between these two wait for the state machine. */
-  @Nullable Refusal refusal(long handedIndex, long wantedIndex) {
+  /** Why no proposal is taken while entries of this size wait for the state machine. */
+  @Nullable Refusal refusal(long backlogBytes) {
     if (!core.isLeader()) {
       return null;
     }
     if (!store.hasRoom()) {
       return Refusal.NO_ROOM;
     }
-    boolean behind =
-        wantedIndex > handedIndex
-            && core.bytes(handedIndex + 1, wantedIndex) > config.unappliedBytesMax();
-    return behind ? Refusal.TOO_MUCH_UNAPPLIED : null;
+    return backlogBytes > config.unappliedBytesMax() ? Refusal.TOO_MUCH_UNAPPLIED : null;
   }
 
   boolean isTooLarge(Proposal proposal) {

@@ -3,6 +3,7 @@ package io.quorate.raft.replica;
 import io.quorate.raft.RaftException;
 import io.quorate.raft.StateMachine;
 import io.quorate.raft.codec.CommandList;
+import io.quorate.raft.internal.DurableStore;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.Payload;
 import io.quorate.raft.log.SnapshotMark;
@@ -11,8 +12,11 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +39,24 @@ final class Applier {
 
   private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
+  private static final byte[] EMPTY = {};
+
   private final StateMachine machine;
+
+  /** The same machine if it is durable. */
+  private final @Nullable DurableStore durable;
+
+  /** The results that wait for the durable machine's commit. Used on its executor only. */
+  private final List<Runnable> uncommitted = new ArrayList<>();
+
+  /** Grows whenever the state machine's thread completes something. */
+  private final AtomicLong progress = new AtomicLong();
+
+  private final AtomicInteger queuedReads = new AtomicInteger();
+
+  /** The size of the last snapshot that was written or restored. */
+  private final AtomicLong snapshotBytes = new AtomicLong();
+
   private final Lanes lanes;
   private final long bytesMax;
 
@@ -70,6 +91,7 @@ final class Applier {
   Applier(
       StateMachine machine, Lanes lanes, long bytesMax, Runnable pump, Consumer<Throwable> broken) {
     this.machine = machine;
+    durable = machine instanceof DurableStore store ? store : null;
     this.lanes = lanes;
     snapshotWriter = lanes.slow();
     this.bytesMax = bytesMax;
@@ -92,6 +114,35 @@ final class Applier {
     return appliedIndex;
   }
 
+  @Nullable DurableStore durable() {
+    return durable;
+  }
+
+  /** Continues after the entries that a durable machine already contains. */
+  void resumeAt(long index) {
+    appliedIndex = index;
+  }
+
+  boolean isRestoring() {
+    return appliedIndex < restoreIndex.get();
+  }
+
+  long progress() {
+    return progress.getOpaque();
+  }
+
+  private void progressed() {
+    progress.setOpaque(progress.getPlain() + 1);
+  }
+
+  int queuedReads() {
+    return queuedReads.get();
+  }
+
+  long snapshotBytes() {
+    return snapshotBytes.get();
+  }
+
   void writeSnapshotsOn(Executor writer) {
     snapshotWriter = writer;
   }
@@ -107,7 +158,7 @@ final class Applier {
         .execute(
             () -> {
               if (!skipping) {
-                guarded(() -> works.forEach(this::applyOne));
+                guarded(() -> applyAll(works));
               }
               if (failed || skipping) {
                 String what =
@@ -125,6 +176,16 @@ final class Applier {
             });
   }
 
+  private void applyAll(List<Work> works) throws IOException {
+    works.forEach(this::applyOne);
+    if (durable != null && !failed) {
+      EntryBatch last = works.getLast().batch;
+      durable.commit(last.lastIndex(), last.term());
+      uncommitted.forEach(Runnable::run);
+      uncommitted.clear();
+    }
+  }
+
   private void applyOne(Work work) {
     if (!(work.batch.payload() instanceof Payload.Commands commands)) {
       return;
@@ -135,9 +196,16 @@ final class Applier {
       if (failed) {
         return;
       }
-      byte[] result = machine.apply(index++, work.batch.term(), command);
+      byte[] result =
+          Objects.requireNonNullElse(machine.apply(index++, work.batch.term(), command), EMPTY);
+      progressed();
       if (work.waiting != null) {
-        work.waiting.get(at++).result().complete(result);
+        CompletableFuture<byte[]> caller = work.waiting.get(at++).result();
+        if (durable == null) {
+          caller.complete(result);
+        } else {
+          uncommitted.add(() -> caller.complete(result));
+        }
       }
     }
   }
@@ -151,6 +219,7 @@ final class Applier {
   }
 
   void read(List<ReadTask<?>> tasks) {
+    queuedReads.addAndGet(tasks.size());
     lanes
         .apply()
         .execute(
@@ -160,9 +229,15 @@ final class Applier {
               } else if (skipping) {
                 held.addAll(tasks);
               } else {
-                tasks.forEach(ReadTask::run);
+                tasks.forEach(this::run);
               }
             });
+  }
+
+  private void run(ReadTask<?> task) {
+    queuedReads.decrementAndGet();
+    task.run();
+    progressed();
   }
 
   private static void refuse(List<ReadTask<?>> tasks) {
@@ -181,7 +256,14 @@ final class Applier {
 
   private void restoreNow(SnapshotMark mark, SnapshotVault vault) throws IOException {
     try (InputStream in = vault.open(mark)) {
-      machine.restore(in);
+      snapshotBytes.set(0);
+      machine.restore(
+          Counting.of(
+              in,
+              bytes -> {
+                snapshotBytes.addAndGet(bytes);
+                progressed();
+              }));
     } catch (IOException e) {
       if (restoreIndex.get() == mark.index()) {
         throw e;
@@ -189,31 +271,69 @@ final class Applier {
       skipping = true;
       return;
     }
+    if (durable != null) {
+      durable.commit(mark.index(), mark.term());
+    }
     skipping = false;
     appliedIndex = mark.index();
-    held.forEach(ReadTask::run);
+    held.forEach(this::run);
     held.clear();
   }
 
   /** Takes a snapshot of the state after all entries that were submitted before this call. */
-  void snapshot(SnapshotMark mark, SnapshotVault vault, Consumer<Boolean> done) {
-    lanes.apply().execute(() -> guarded(() -> snapshotNow(mark, vault, done)));
+  void snapshot(SnapshotMark mark, long keptIndex, SnapshotVault vault, Consumer<Boolean> done) {
+    afterSync(
+        done,
+        () -> {
+          StateMachine.View view = machine.snapshot();
+          write(
+              mark,
+              done,
+              () -> {
+                AtomicLong bytes = new AtomicLong();
+                try (view) {
+                  vault.save(mark, out -> view.writeTo(Counting.of(out, bytes::addAndGet)));
+                }
+                snapshotBytes.set(bytes.get());
+                if (durable != null) {
+                  vault.checkpoint(mark, keptIndex);
+                }
+              });
+        });
   }
 
-  private void snapshotNow(SnapshotMark mark, SnapshotVault vault, Consumer<Boolean> done) {
-    if (skipping) {
-      lanes.loop().execute(() -> done.accept(false));
-      return;
-    }
-    StateMachine.View view = machine.snapshot();
-    snapshotWriter.execute(() -> save(mark, vault, view, done));
+  /** Like {@link #snapshot}, but only records that the durable machine contains these entries. */
+  void checkpoint(SnapshotMark mark, long keptIndex, SnapshotVault vault, Consumer<Boolean> done) {
+    afterSync(done, () -> write(mark, done, () -> vault.checkpoint(mark, keptIndex)));
   }
 
-  private void save(
-      SnapshotMark mark, SnapshotVault vault, StateMachine.View view, Consumer<Boolean> done) {
+  /**
+   * The log is compacted next, so a durable machine must not be able to lose these entries any
+   * more.
+   */
+  private void afterSync(Consumer<Boolean> done, Runnable next) {
+    Body task =
+        () -> {
+          if (skipping) {
+            lanes.loop().execute(() -> done.accept(false));
+            return;
+          }
+          if (durable != null) {
+            durable.sync();
+          }
+          next.run();
+        };
+    lanes.apply().execute(() -> guarded(task));
+  }
+
+  private void write(SnapshotMark mark, Consumer<Boolean> done, Body writing) {
+    snapshotWriter.execute(() -> save(mark, done, writing));
+  }
+
+  private void save(SnapshotMark mark, Consumer<Boolean> done, Body writing) {
     boolean saved = false;
-    try (view) {
-      vault.save(mark, view);
+    try {
+      writing.run();
       saved = true;
     } catch (IOException | RuntimeException | Error e) {
       // The snapshots before are unchanged, and the next one is attempted as usual.

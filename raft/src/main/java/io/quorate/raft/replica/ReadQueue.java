@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 
 /**
  * The pending linearizable reads. Those of one turn are confirmed by the core together, and run
@@ -22,6 +23,10 @@ final class ReadQueue {
   private record Ready(long index, long askedNanos, List<ReadTask<?>> tasks) {}
 
   private final int max;
+
+  /** The reads that have left this queue, and wait for the state machine's thread. */
+  private final IntSupplier queued;
+
   private final List<ReadTask<?>> gathered = new ArrayList<>();
   private final Map<Long, Asked> asked = new HashMap<>();
   private final Deque<Ready> ready = new ArrayDeque<>();
@@ -33,12 +38,17 @@ final class ReadQueue {
 
   private boolean everFresh;
 
-  ReadQueue(int max) {
+  ReadQueue(int max, IntSupplier queued) {
+    this.queued = queued;
     this.max = max;
   }
 
+  boolean isFull() {
+    return waiting + queued.getAsInt() >= max;
+  }
+
   void gather(ReadTask<?> task, long leader) {
-    if (waiting >= max) {
+    if (isFull()) {
       task.result()
           .completeExceptionally(new RaftException.Refused(Refusal.TOO_MANY_READS, leader));
     } else {

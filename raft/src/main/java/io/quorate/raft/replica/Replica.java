@@ -3,8 +3,10 @@ package io.quorate.raft.replica;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.time.Ticker;
+import io.quorate.raft.NodeHealth;
 import io.quorate.raft.RaftException;
 import io.quorate.raft.StateMachine;
+import io.quorate.raft.StateMismatchException;
 import io.quorate.raft.codec.CommandList;
 import io.quorate.raft.core.Input;
 import io.quorate.raft.core.Message;
@@ -15,6 +17,8 @@ import io.quorate.raft.core.Role;
 import io.quorate.raft.core.RoleChange;
 import io.quorate.raft.core.StartMessage;
 import io.quorate.raft.core.Status;
+import io.quorate.raft.internal.DurableStore;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
@@ -22,7 +26,6 @@ import io.quorate.raft.membership.MembershipChange;
 import io.quorate.raft.trace.TraceSink;
 import io.quorate.raft.trace.Tracer;
 import io.quorate.raft.transport.Transport;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +33,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -66,16 +70,18 @@ public final class Replica {
   private final Snapshots snapshots;
   private final Operations operations = new Operations();
 
-  /** The last entry to be applied, and the last that was passed to the state machine. */
-  private long wantedIndex;
+  private final EntryFeed feed;
+  private final GroupIdentity identity;
+  private final MachineWatch watch;
+  private final List<LongConsumer> readyListeners = new ArrayList<>();
 
-  private long handedIndex;
+  /**
+   * The last term in which this node has led, and passed all earlier entries to the state machine.
+   */
+  private long readyTerm;
 
   /** The last write the core knows to be durable. */
   private long persisted;
-
-  /** Whether entries to apply are being read from the disk. */
-  private boolean loading;
 
   private boolean turnWrote;
   private boolean wasRemoved;
@@ -115,17 +121,40 @@ public final class Replica {
     this.onStop = requireNonNull(onStop, "onStop");
     core = new RaftCore(config.core(), restored, random, ticker.nanos());
     effects = new ReplicaEffects(this, config.group(), core, store, vault, transport, lanes);
-    applying = new Applier(machine, lanes, config.applyBytesMax(), this::pump, this::stop);
+    applying =
+        new Applier(
+            DurableStore.open(machine, config.group(), restored, vault),
+            lanes,
+            config.applyBytesMax(),
+            this::pump,
+            this::stop);
     snapshots = new Snapshots(this, core, applying, store, vault, config.snapshotBytes());
     admission = new Admission(config, core, store, vault);
-    reads = new ReadQueue(config.core().readsMax());
+    reads = new ReadQueue(config.core().readsMax(), applying::queuedReads);
     removal = new RemovalWatch(core, config.core().electionTimeout(), ticker.nanos());
-    wantedIndex = restored.snapshot().index();
-    handedIndex = wantedIndex;
-    if (handedIndex > 0) {
-      applying.restore(restored.snapshot(), vault);
+    feed = new EntryFeed(this, core, effects, applying, config.applyBytesMax());
+    identity = new GroupIdentity(config, core, vault, lanes, random.nextLong(), this::identified);
+    watch = new MachineWatch(config, core, applying, lanes.apply(), ticker.nanos());
+    SnapshotMark covered = restored.snapshot();
+    DurableStore durable = applying.durable();
+    feed.skipTo(covered.index());
+    if (durable != null && durable.openedIndex() >= covered.index()) {
+      feed.resume(durable);
+    } else if (covered.index() > 0) {
+      restoreFrom(covered);
     }
     store.listen(() -> lanes.loop().execute(this::storeChanged));
+  }
+
+  private void identified(long stamp) {
+    DurableStore durable = applying.durable();
+    try {
+      if (durable != null) {
+        durable.bindTo(stamp);
+      }
+    } catch (StateMismatchException e) {
+      stop(e);
+    }
   }
 
   private void storeChanged() {
@@ -142,6 +171,14 @@ public final class Replica {
    * snapshots that are not stored locally.
    */
   public void receive(long from, Message message) {
+    receive(from, message, IdentityStamp.ABSENT);
+  }
+
+  /** Handles a message with its sender's stamp, and ignores it if that names another group. */
+  public void receive(long from, Message message, long stamp) {
+    if (!identity.admits(from, stamp, message)) {
+      return;
+    }
     removal.received(message, ticker.nanos());
     Message admitted = admission.of(message);
     if (admitted != null) {
@@ -157,6 +194,12 @@ public final class Replica {
   /** Fires the timers that are due. Call it every few milliseconds. */
   public void tick() {
     core.room(store.hasRoom());
+    if (stopped == null) {
+      watch.tick(
+          ticker.nanos(), feed.wantedIndex(), feed.backlogBytes() > 4 * config.applyBytesMax());
+      identity.tick();
+      snapshots.applied(0);
+    }
     step(new Input.Tick());
     operations.tick(ticker.nanos());
     if (removal.isProbeDue(ticker.nanos())) {
@@ -174,7 +217,21 @@ public final class Replica {
 
   /** Handles a message of the start handshake. */
   public void receive(long from, StartMessage message) {
-    guarded(() -> core.receive(from, message, ticker.nanos(), effects));
+    receive(from, message, IdentityStamp.ABSENT);
+  }
+
+  /** Handles a message of the start handshake with its sender's stamp. */
+  public void receive(long from, StartMessage message, long stamp) {
+    if (identity.admits(from, stamp)) {
+      guarded(() -> core.receive(from, message, ticker.nanos(), effects));
+    }
+  }
+
+  /**
+   * Returns whether a snapshot from the given node may be stored. May be called from any thread.
+   */
+  public boolean acceptsSnapshotFrom(long node) {
+    return identity.acceptsSnapshotFrom(node);
   }
 
   /** Starts an election immediately. */
@@ -188,7 +245,7 @@ public final class Replica {
       proposals.forEach(proposal -> proposal.result().completeExceptionally(whyOut()));
       return;
     }
-    Refusal local = admission.refusal(handedIndex, wantedIndex);
+    Refusal local = admission.refusal(feed.backlogBytes());
     if (local != null) {
       refuse(proposals, local);
       return;
@@ -272,7 +329,7 @@ public final class Replica {
    * otherwise with a linearizable read.
    */
   public void staleRead(Duration maxAge, ReadTask<?> task) {
-    if (stopped == null && reads.isFresh(maxAge, ticker.nanos())) {
+    if (stopped == null && !reads.isFull() && reads.isFresh(maxAge, ticker.nanos())) {
       applying.read(List.of(task));
     } else {
       read(task);
@@ -291,7 +348,7 @@ public final class Replica {
       store.flush();
     }
     pump();
-    store.settled(Math.min(handedIndex, core.settledIndex()));
+    store.settled(Math.min(feed.handedIndex(), core.settledIndex()));
   }
 
   /**
@@ -344,7 +401,34 @@ public final class Replica {
 
   /** The status of this node. */
   public Status status() {
-    return core.status(handedIndex, applying.appliedIndex());
+    return core.status(
+        Math.min(feed.handedIndex(), feed.wantedIndex()),
+        Math.min(applying.appliedIndex(), feed.wantedIndex()));
+  }
+
+  /** Returns the condition of the state machine, and the group's identity. */
+  public NodeHealth health() {
+    return new NodeHealth(
+        IdentityStamp.text(identity.stamp()),
+        identity.foreignPeers(),
+        watch.isBehind(),
+        watch.stall());
+  }
+
+  /** Returns {@link NodeHealth#isBehind}. May be called from any thread. */
+  public boolean isBehind() {
+    return watch.isBehind();
+  }
+
+  /**
+   * Reports each term in which this node leads, once all earlier entries are queued for the state
+   * machine.
+   */
+  public void onLeaderReady(LongConsumer listener) {
+    readyListeners.add(listener);
+    if (stopped == null && core.isLeader() && readyTerm == core.term()) {
+      listener.accept(readyTerm);
+    }
   }
 
   /** Returns the total size in bytes of the entries in this replica's log. */
@@ -355,7 +439,7 @@ public final class Replica {
 
   /** The last entry that was passed to the state machine. */
   public long handedIndex() {
-    return handedIndex;
+    return feed.handedIndex();
   }
 
   /** The reason why the replica stopped; null while it runs. */
@@ -408,6 +492,7 @@ public final class Replica {
     }
     try {
       step.run();
+      identity.afterStep();
     } catch (RuntimeException e) {
       // A violated invariant, or a write that was not accepted: core and disk may differ now.
       stop(e);
@@ -416,6 +501,14 @@ public final class Replica {
   }
 
   // The methods below are called by the effects of a step.
+
+  long stamp() {
+    return identity.stamp();
+  }
+
+  void provideSnapshot(Runnable ready) {
+    snapshots.provide(ready);
+  }
 
   void wrote() {
     turnWrote = true;
@@ -446,7 +539,9 @@ public final class Replica {
 
   /** Entries may be applied: at a leader, whose callers wait, at once; else after the fsync. */
   void applyTo(long index) {
-    wantedIndex = index;
+    identity
+        .afterStep(); // A store of another group must be detected before anything is applied to it.
+    feed.committed(index);
     if (core.isLeader()) {
       pump();
     }
@@ -455,67 +550,38 @@ public final class Replica {
   void restoreFrom(SnapshotMark mark) {
     pending.skip(mark);
     operations.restored(mark, ticker.nanos());
-    wantedIndex = mark.index();
-    handedIndex = mark.index();
-    snapshots.restored();
+    feed.skipTo(mark.index());
+    snapshots.restored(mark);
+    core.machine(true, true);
     applying.restore(mark, vault);
     runReads();
   }
 
   private void runReads() {
-    List<ReadTask<?>> due = reads.due(handedIndex);
+    List<ReadTask<?>> due = reads.due(feed.handedIndex());
     if (!due.isEmpty()) {
       applying.read(due);
     }
   }
 
-  /** Passes committed entries to the state machine as long as it has room for them. */
   private void pump() {
-    while (!loading && stopped == null && handedIndex < wantedIndex && applying.hasRoom()) {
-      long first = handedIndex + 1;
-      long last = core.lastWithin(first, wantedIndex, config.applyBytesMax());
-      loading = true;
-      effects.load(first, last, batches -> loaded(first, batches), gone -> notLoaded(first, gone));
-    }
+    feed.pump();
   }
 
-  /** Entries could not be read. That is expected if a snapshot has replaced them meanwhile. */
-  private void notLoaded(long first, IOException why) {
-    loading = false;
-    if (handedIndex == first - 1) {
-      stop(why);
-    } else {
-      pump();
-    }
-  }
-
-  private void loaded(long first, List<EntryBatch> batches) {
-    loading = false;
-    // A snapshot may have replaced them meanwhile.
-    if (stopped == null && handedIndex == first - 1) {
-      hand(batches);
-    }
-    pump();
-  }
-
-  private void hand(List<EntryBatch> batches) {
+  /** Passes committed entries to the state machine, with the callers that wait for them. */
+  void hand(List<EntryBatch> batches) {
     List<Applier.Work> works = new ArrayList<>(batches.size());
     long bytes = 0;
     for (EntryBatch batch : batches) {
-      if (batch.firstIndex() != handedIndex + 1) {
-        works.forEach(work -> Applier.giveUp(work, "this node stopped"));
-        stop(
-            new IllegalStateException(
-                "entry %d to apply (expected: %d)".formatted(batch.firstIndex(), handedIndex + 1)));
-        return;
-      }
       works.add(new Applier.Work(batch, pending.take(batch)));
       bytes += batch.sizeBytes();
-      handedIndex = batch.lastIndex();
       operations.agreed(batch, ticker.nanos());
     }
     applying.apply(works, bytes);
-
+    if (core.isLeader() && readyTerm != core.term() && batches.getLast().term() == core.term()) {
+      readyTerm = core.term();
+      readyListeners.forEach(listener -> listener.accept(readyTerm));
+    }
     runReads();
     snapshots.applied(bytes);
   }

@@ -14,7 +14,8 @@ import io.quorate.raft.core.CoreConfig;
  *     wait longer
  * @param unappliedBytesMax the maximum bytes of committed entries by which the leader's state
  *     machine may lag, beyond which proposals are rejected; default 64 MiB
- * @param snapshotBytes the bytes of applied entries after which a snapshot is taken; default 64 MiB
+ * @param snapshotBytes the bytes of applied entries after which a snapshot is taken, or a durable
+ *     state machine is synced; default {@link #SNAPSHOT_BYTES_AUTOMATIC}
  * @param commandBytesMax the maximum size of a command in bytes; default 4 MiB. On every node, a
  *     command plus {@value #COMMAND_OVERHEAD_BYTES} bytes of overhead must fit into a log record
  *     and a transport message
@@ -29,6 +30,12 @@ public record ReplicaConfig(
 
   /** The bytes that a log record or a message needs in addition to the command that it carries. */
   public static final int COMMAND_OVERHEAD_BYTES = 256;
+
+  /**
+   * The default of {@link #snapshotBytes}: about 64 MiB or, for a state machine in memory, the size
+   * of its last snapshot if that is larger. Every other value is a fixed threshold.
+   */
+  public static final long SNAPSHOT_BYTES_AUTOMATIC = (64 << 20) - 1;
 
   /** The largest group id. */
   public static final int GROUP_MAX = 0xFFFF;
@@ -52,7 +59,7 @@ public record ReplicaConfig(
 
   /** Returns the default options for the given core options and group id. */
   public static ReplicaConfig of(CoreConfig core, int group) {
-    return new ReplicaConfig(core, group, 1 << 20, 64 << 20, 64 << 20, 4 << 20);
+    return new ReplicaConfig(core, group, 1 << 20, 64 << 20, SNAPSHOT_BYTES_AUTOMATIC, 4 << 20);
   }
 
   /** Returns a copy in which {@link CoreConfig#messageBytesMax} is capped at {@code bytes}. */

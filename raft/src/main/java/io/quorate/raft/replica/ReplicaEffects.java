@@ -71,7 +71,7 @@ final class ReplicaEffects implements Effects {
 
   @Override
   public void send(long to, Message message) {
-    transport.send(group, to, message);
+    transport.send(group, to, message, replica.stamp());
   }
 
   @Override
@@ -89,8 +89,7 @@ final class ReplicaEffects implements Effects {
         batches -> {
           // A leader never truncates its log in its own term, so these are still its entries.
           if (core.isLeader() && core.term() == term) {
-            transport.send(
-                group,
+            send(
                 to,
                 new Message.Append(term, previousIndex, previousTerm, batches, commitIndex, boot));
           }
@@ -132,6 +131,18 @@ final class ReplicaEffects implements Effects {
 
   @Override
   public void sendSnapshot(long to, long term, long minimumIndex, long boot) {
+    upload(
+        to,
+        term,
+        minimumIndex,
+        boot,
+        () ->
+            replica.provideSnapshot(
+                () -> upload(to, term, minimumIndex, boot, () -> snapshotSent(to, false))));
+  }
+
+  /** Sends the newest snapshot, or runs {@code ifMissing} on the loop. */
+  private void upload(long to, long term, long minimumIndex, long boot, Runnable ifMissing) {
     lanes
         .slow()
         .execute(
@@ -147,7 +158,7 @@ final class ReplicaEffects implements Effects {
                             outgoing.bytes())
                         .thenAccept(delivered -> snapshotSent(to, delivered));
               } catch (IOException e) {
-                snapshotSent(to, false);
+                lanes.loop().execute(ifMissing);
               }
             });
   }
@@ -189,7 +200,7 @@ final class ReplicaEffects implements Effects {
 
   @Override
   public boolean sendStart(long to, StartMessage message) {
-    return transport.sendStart(group, to, message);
+    return transport.sendStart(group, to, message, replica.stamp());
   }
 
   @Override

@@ -43,6 +43,27 @@ public interface SnapshotVault {
     return true;
   }
 
+  /**
+   * Records durably that a {@link io.quorate.raft.DurableStateMachine} contains the entries up to a
+   * mark, from which a restart may then begin as if it were a snapshot.
+   *
+   * @param keptIndex snapshots that end before this entry are no longer needed
+   */
+  default void checkpoint(SnapshotMark mark, long keptIndex) throws IOException {
+    throw new IOException(getClass().getName() + " does not support durable state machines");
+  }
+
+  /** Returns the last value of {@link #saveIdentity} before this start, or 0. Must not block. */
+  default long identity() {
+    return 0;
+  }
+
+  /**
+   * Stores the group's identity durably. A node that does not is unprotected against other groups
+   * after a restart.
+   */
+  default void saveIdentity(long stamp) throws IOException {}
+
   /** Returns the sink for a snapshot that another node sends. */
   SnapshotSink incoming(Message.InstallSnapshot install);
 

@@ -2,10 +2,17 @@ package io.quorate.raft.replica;
 
 import io.quorate.raft.core.Input;
 import io.quorate.raft.core.RaftCore;
+import io.quorate.raft.core.Status;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 
-/** Takes a snapshot whenever enough was applied since the last one. Used on the loop. */
+/**
+ * Lets the log be compacted whenever enough was applied: by a snapshot or, for a durable state
+ * machine, by a checkpoint. Such a machine writes a snapshot only on request. Used on the loop.
+ */
 final class Snapshots {
   private final Replica replica;
   private final RaftCore core;
@@ -18,6 +25,15 @@ final class Snapshots {
   private long bytes;
 
   private boolean isTaking;
+
+  /**
+   * The callbacks that wait for a snapshot of a durable machine, and run whether it succeeds or
+   * not.
+   */
+  private final List<Runnable> requests = new ArrayList<>();
+
+  /** The last snapshot that a durable machine has restored, until a checkpoint has replaced it. */
+  private long restoredIndex;
 
   /** Up to where the log is to be compacted, whatever it retains otherwise. */
   private long compactIndex;
@@ -38,6 +54,24 @@ final class Snapshots {
   }
 
   void takeSoon() {
+    if (applying.durable() == null) {
+      coverSoon();
+    } else {
+      provide(() -> {});
+    }
+  }
+
+  /** Runs the callback when there is a snapshot to send, or the attempt to write one has failed. */
+  void provide(Runnable ready) {
+    if (applying.durable() == null) {
+      ready.run();
+    } else {
+      requests.add(ready);
+      applied(0);
+    }
+  }
+
+  private void coverSoon() {
     bytes = Long.MAX_VALUE / 2;
     applied(0);
   }
@@ -46,20 +80,37 @@ final class Snapshots {
     compactIndex = index;
     replica.compact(index);
     if (isWanted(index) && !isTaking) {
-      takeSoon();
+      coverSoon();
     }
   }
 
-  /** The leader's snapshot has replaced the state. */
-  void restored() {
+  /** Records that a snapshot replaces the state. */
+  void restored(SnapshotMark mark) {
     bytes = 0;
+    restoredIndex = applying.durable() == null ? 0 : mark.index();
   }
 
-  /** So many more bytes were passed to the state machine. */
+  /**
+   * With a threshold as large as the last snapshot, snapshots write no more than twice what the log
+   * does.
+   */
+  private long thresholdBytes() {
+    boolean grows =
+        everyBytes == ReplicaConfig.SNAPSHOT_BYTES_AUTOMATIC && applying.durable() == null;
+    return grows ? Math.max(everyBytes, applying.snapshotBytes()) : everyBytes;
+  }
+
+  /** Records that further bytes were passed to the state machine, and starts what is due. */
   void applied(long more) {
     bytes += more;
     long index = replica.handedIndex();
-    if (isTaking || bytes < everyBytes || !isWanted(index)) {
+    boolean isRequested = !requests.isEmpty() || restoredIndex > 0;
+    if (isTaking || !(isRequested || (bytes >= thresholdBytes() && isWanted(index)))) {
+      return;
+    }
+    Status status = core.status();
+    // After a restart, a durable machine is ahead until the core has learned the commit index.
+    if (index == 0 || index > status.applyIndex() || replica.stopped() != null) {
       return;
     }
     Membership members = core.membershipAt(index);
@@ -67,22 +118,31 @@ final class Snapshots {
       // A node that is joining does not know the membership before its first configuration entry.
       return;
     }
+    take(new SnapshotMark(index, core.termAt(index), members), status.baseIndex());
+  }
+
+  private void take(SnapshotMark mark, long baseIndex) {
     isTaking = true;
     bytes = 0;
-    SnapshotMark mark = new SnapshotMark(index, core.termAt(index), members);
-    applying.snapshot(
-        mark,
-        vault,
+    List<Runnable> served = List.copyOf(requests);
+    requests.clear();
+    Consumer<Boolean> done =
         saved -> {
           isTaking = false;
           // A newer snapshot may have been received from the leader meanwhile.
-          if (saved && isWanted(index)) {
+          if (saved && isWanted(mark.index())) {
             store.snapshotTaken(mark);
             replica.step(new Input.SnapshotTaken(mark));
             replica.compact(compactIndex);
-            applied(0); // Another one may have been asked for meanwhile.
           }
-        });
+          served.forEach(Runnable::run);
+        };
+    if (applying.durable() == null || !served.isEmpty()) {
+      applying.snapshot(mark, baseIndex, vault, done);
+    } else {
+      applying.checkpoint(mark, Math.max(baseIndex, restoredIndex + 1), vault, done);
+    }
+    restoredIndex = 0;
   }
 
   private boolean isWanted(long index) {

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Results.</b> A call completes with the result or fails with {@link
  * SessionExpiredException}. If the node is closed, the call fails with {@link
  * RaftException.Stopped} if the command was not applied and never will be, and otherwise with
- * {@link RaftException.Unknown}. While the group has no leader, the call waits unless the caller
+ * {@link RaftException.Unknown}. On a node that was removed from the group, it fails likewise, with
+ * {@link RaftException.Refused}. While the group has no leader, the call waits unless the caller
  * limits the attempts.
  *
  * <p><b>Limits.</b> At most {@link SessionMachine#ANSWERS_MAX} calls may be open, counted from the
@@ -250,7 +251,8 @@ public final class SessionClient {
     private static boolean mayHelp(@Nullable Throwable cause) {
       return switch (cause) {
         case RaftException.Stopped stopped -> false;
-        case RaftException.Refused refused -> refused.why() != Refusal.TOO_LARGE;
+        case RaftException.Refused refused ->
+            refused.why() != Refusal.TOO_LARGE && !refused.isRemoved();
         case RaftException other -> true;
         case null, default -> false;
       };

@@ -2,6 +2,7 @@ package io.quorate.raft.session;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.raft.DurableStateMachine;
 import io.quorate.raft.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -13,7 +14,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a state machine to deduplicate commands: a session's command takes effect exactly once,
@@ -35,7 +39,7 @@ public final class SessionMachine implements StateMachine {
 
   private static final int FORMAT = 1;
 
-  private static final class Session {
+  static final class Session {
     /** By number; only of those above {@code known}. */
     final TreeMap<Long, byte[]> answers = new TreeMap<>();
 
@@ -52,21 +56,43 @@ public final class SessionMachine implements StateMachine {
   private final StateMachine inner;
   private final int sessionsMax;
 
+  /** Receives each session that is used, or null for one that ends. */
+  private final BiConsumer<Long, @Nullable Session> onChange;
+
   /** In order of use, the one that was idle longest first. */
-  private final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
+  final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
   /**
    * Creates a wrapper with no open sessions.
    *
    * @param inner the state machine that receives the deduplicated commands
    * @param sessionsMax the maximum number of open sessions, at least 1
+   * @throws IllegalArgumentException if the machine is durable; use {@link #durable} for that
    */
   public SessionMachine(StateMachine inner, int sessionsMax) {
+    this(inner, sessionsMax, (id, session) -> {});
+    if (inner instanceof DurableStateMachine) {
+      throw new IllegalArgumentException(
+          "inner: a DurableStateMachine (expected: SessionMachine.durable for it)");
+    }
+  }
+
+  SessionMachine(
+      StateMachine inner, int sessionsMax, BiConsumer<Long, @Nullable Session> onChange) {
+    this.onChange = onChange;
     this.inner = requireNonNull(inner, "inner");
     this.sessionsMax = sessionsMax;
     if (sessionsMax < 1) {
       throw new IllegalArgumentException("sessionsMax: " + sessionsMax + " (expected: >= 1)");
     }
+  }
+
+  /**
+   * Adds sessions to a durable state machine. They are committed with its batches as records, so
+   * commands stay exactly-once across restarts.
+   */
+  public static DurableStateMachine durable(DurableStateMachine inner, int sessionsMax) {
+    return new DurableSessions(inner, sessionsMax);
   }
 
   /**
@@ -101,21 +127,32 @@ public final class SessionMachine implements StateMachine {
     return switch (decoded) {
       case null -> SessionReply.SENSELESS.alone();
       case SessionCommand.Plain plain ->
-          SessionReply.APPLIED.with(inner.apply(index, term, plain.command()));
+          SessionReply.APPLIED.with(applyInner(index, term, plain.command()));
       case SessionCommand.Open open -> open(index);
       case SessionCommand.Call call -> call(index, term, call);
       case SessionCommand.Close close -> {
-        sessions.remove(close.session());
+        end(close.session());
         yield SessionReply.APPLIED.alone();
       }
     };
   }
 
+  private byte[] applyInner(long index, long term, ByteBuffer command) {
+    return Objects.requireNonNullElseGet(inner.apply(index, term, command), () -> new byte[0]);
+  }
+
+  private void end(long session) {
+    sessions.remove(session);
+    onChange.accept(session, null);
+  }
+
   private byte[] open(long index) {
     if (sessions.size() >= sessionsMax) {
-      sessions.remove(sessions.keySet().iterator().next());
+      end(sessions.keySet().iterator().next());
     }
-    sessions.put(index, new Session());
+    Session session = new Session();
+    sessions.put(index, session);
+    onChange.accept(index, session);
     return SessionReply.opened(index);
   }
 
@@ -124,6 +161,7 @@ public final class SessionMachine implements StateMachine {
     if (session == null) {
       return SessionReply.NO_SESSION.alone();
     }
+    onChange.accept(call.session(), session);
     byte[] known = session.answers.get(call.number());
     if (known != null) {
       return SessionReply.APPLIED.with(known);
@@ -141,7 +179,7 @@ public final class SessionMachine implements StateMachine {
     if (session.answers.size() >= ANSWERS_MAX) {
       return SessionReply.WINDOW_FULL.alone();
     }
-    byte[] result = inner.apply(index, term, call.command());
+    byte[] result = applyInner(index, term, call.command());
     session.answers.put(call.number(), result);
     return SessionReply.APPLIED.with(result);
   }

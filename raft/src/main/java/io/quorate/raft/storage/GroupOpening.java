@@ -110,7 +110,7 @@ final class GroupOpening {
    * The newest readable snapshot; if there is none, the empty one with the last known membership.
    */
   private SnapshotMark snapshot(GroupEvents log) {
-    SnapshotMark newest = snapshots.latest().orElse(null);
+    SnapshotMark newest = snapshots.covered().orElse(null);
     if (newest != null) {
       return newest;
     }

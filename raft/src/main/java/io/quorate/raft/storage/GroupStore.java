@@ -323,7 +323,7 @@ public final class GroupStore {
    * @throws IllegalArgumentException if no stored snapshot covers {@code index}
    */
   public void compact(long index) {
-    SnapshotMark latest = snapshots.latest().orElse(snapshot);
+    SnapshotMark latest = snapshots.covered().orElse(snapshot);
     if (index > latest.index()) {
       throw new IllegalArgumentException(
           "index: %d (expected: <= %d, the latest snapshot)".formatted(index, latest.index()));

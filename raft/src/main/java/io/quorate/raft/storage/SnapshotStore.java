@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,11 @@ public final class SnapshotStore {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
   private static final String WRITING = "writing.tmp";
   private static final String PART = ".part";
+
+  private static final String CHECKPOINT = "checkpoint";
+
+  /** The entry up to which a durable state machine needs no log; stored as a snapshot's header. */
+  private volatile @Nullable SnapshotMark checkpoint;
 
   private final ClosableDisk disk;
   private final int chunkBytes;
@@ -97,6 +103,11 @@ public final class SnapshotStore {
     disk.createDirectory();
     // Makes renames durable that a killed process did not fsync.
     disk.syncDirectory();
+    checkpoint =
+        file(CHECKPOINT)
+            .read()
+            .map(bytes -> SnapshotFile.header(CHECKPOINT, bytes).mark())
+            .orElse(null);
     List<SnapshotMark> whole = new ArrayList<>();
     List<String> names = disk.list().stream().sorted(Comparator.reverseOrder()).toList();
     for (String name : names) {
@@ -119,7 +130,11 @@ public final class SnapshotStore {
 
   private boolean isWhole(String name, List<SnapshotMark> whole) throws IOException {
     try (SnapshotReader reader = reader(name)) {
-      reader.verify();
+      // The start does not need a snapshot that the state machine already contains.
+      SnapshotMark contained = checkpoint;
+      if (contained == null || reader.mark().index() > contained.index()) {
+        reader.verify();
+      }
       whole.add(reader.mark());
       return true;
     } catch (SnapshotDamagedException damaged) {
@@ -142,6 +157,33 @@ public final class SnapshotStore {
   public Optional<SnapshotMark> latest() {
     List<SnapshotMark> now = marks;
     return now.isEmpty() ? Optional.empty() : Optional.of(now.getLast());
+  }
+
+  SmallFile file(String name) {
+    return new SmallFile(disk, name);
+  }
+
+  /**
+   * Returns the last entry that the log need not contain: that of the newest snapshot or
+   * checkpoint.
+   */
+  Optional<SnapshotMark> covered() {
+    return Stream.concat(latest().stream(), Stream.ofNullable(checkpoint))
+        .max(Comparator.comparingLong(SnapshotMark::index));
+  }
+
+  /** Stores a checkpoint durably, and deletes the snapshots that end before {@code keptIndex}. */
+  void checkpoint(SnapshotMark mark, long keptIndex) throws IOException {
+    file(CHECKPOINT).write(SnapshotFile.header(mark, chunkBytes));
+    lock.lock();
+    try {
+      checkpoint = mark;
+      List<SnapshotMark> old = marks.stream().filter(each -> each.index() < keptIndex).toList();
+      marks = marks.subList(old.size(), marks.size());
+      old.forEach(each -> delete(SnapshotFile.name(each)));
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** The metadata of all snapshots, the newest last. */

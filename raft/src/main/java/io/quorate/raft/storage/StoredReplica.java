@@ -29,6 +29,8 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   private final GroupStore log;
   private final SnapshotStore snapshots;
   private final RaftStore store;
+  private final SmallFile identityFile;
+  private final long identity;
 
   /** The callback of the replica; null until it is registered. */
   private volatile @Nullable Runnable listener;
@@ -37,6 +39,12 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
       RaftStore store, int group, SnapshotMark beginning, SnapshotStore snapshots) {
     this.store = store;
     this.snapshots = snapshots;
+    identityFile = snapshots.file("identity");
+    try {
+      identity = identityFile.read().map(ByteBuffer::getLong).orElse(0L);
+    } catch (IOException e) {
+      throw new SnapshotStorageException(identityFile.disk().describe(), "read the identity", e);
+    }
     log = store.open(group, beginning, snapshots, this::changed);
     if (log.hardStateInDoubt()) {
       throw new VoteLostException(group);
@@ -220,6 +228,21 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     } catch (StorageException | IllegalArgumentException e) {
       throw new IOException(e);
     }
+  }
+
+  @Override
+  public void checkpoint(SnapshotMark mark, long keptIndex) throws IOException {
+    snapshots.checkpoint(mark, keptIndex);
+  }
+
+  @Override
+  public long identity() {
+    return identity;
+  }
+
+  @Override
+  public void saveIdentity(long stamp) throws IOException {
+    identityFile.write(ByteBuffer.allocate(Long.BYTES).putLong(0, stamp));
   }
 
   @Override

@@ -20,6 +20,11 @@ public interface Receiver {
    */
   boolean receive(int group, long from, Message message);
 
+  /** Receives a message with the sender's stamp, which is 0 if it has sent none. */
+  default boolean receive(int group, long from, Message message, long stamp) {
+    return receive(group, from, message);
+  }
+
   /**
    * Accepts several messages that arrived together.
    *
@@ -33,6 +38,11 @@ public interface Receiver {
 
   /** Accepts a message of the start handshake; see {@link Transport#sendStart}. */
   default void receiveStart(int group, long from, StartMessage message) {}
+
+  /** Receives a message of the start handshake with the sender's stamp. */
+  default void receiveStart(int group, long from, StartMessage message, long stamp) {
+    receiveStart(group, from, message);
+  }
 
   /** Reports that messages to a node were lost. */
   void unreachable(int group, long node);

@@ -58,6 +58,15 @@ public interface Transport extends AutoCloseable {
   void send(int group, long to, Message message);
 
   /**
+   * Sends a message with an opaque stamp that names the history of the sender's group. A transport
+   * that does not pass it to the {@link Receiver} leaves nodes unprotected against those of other
+   * groups.
+   */
+  default void send(int group, long to, Message message, long stamp) {
+    send(group, to, message);
+  }
+
+  /**
    * Sends a message of the start handshake, with the same guarantees as {@link #send}.
    *
    * <p>Older releases cannot read these messages. If the peer runs such a release, the transport
@@ -70,6 +79,14 @@ public interface Transport extends AutoCloseable {
    */
   default boolean sendStart(int group, long to, StartMessage message) {
     return false;
+  }
+
+  /**
+   * Sends a message of the start handshake with a stamp; see {@link #send(int, long, Message,
+   * long)}.
+   */
+  default boolean sendStart(int group, long to, StartMessage message, long stamp) {
+    return sendStart(group, to, message);
   }
 
   /**

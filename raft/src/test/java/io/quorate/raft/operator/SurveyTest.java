@@ -20,8 +20,8 @@ final class SurveyTest {
   private static GroupDiagnosis survey(String followerAtLeader, boolean answers) {
     NodeReport leader = report("1", "leader", Map.of("2", followerAtLeader));
     return answers
-        ? new GroupDiagnosis("1", Map.of("1", leader, "2", FOLLOWER), Map.of())
-        : new GroupDiagnosis("1", Map.of("1", leader), Map.of("2", "connection refused"));
+        ? new GroupDiagnosis("1", Map.of("1", leader, "2", FOLLOWER), Map.of(), Map.of())
+        : new GroupDiagnosis("1", Map.of("1", leader), Map.of("2", "connection refused"), Map.of());
   }
 
   @Test

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads.</b> Not thread-safe; different simulations may run on different threads.
  */
 public final class RaftSimulation {
-  private final Function<SimMember, StateMachine> machines;
+  private Function<SimMember, StateMachine> machines;
   private Workload workload;
   private int nodes = 3;
   private int spares = 2;
@@ -63,7 +63,11 @@ public final class RaftSimulation {
   /** Creates a simulation with the built-in register state machine and workload. */
   public static RaftSimulation ofRegisters() {
     RegisterWorkload registers = new RegisterWorkload();
-    return new RaftSimulation(member -> registers.machine(), registers);
+    RaftSimulation plan = new RaftSimulation(member -> registers.machine(), registers);
+    // Two seeds in five have durable state machines.
+    plan.machines =
+        member -> plan.seed % 5 >= 3 ? registers.durableMachine(member) : registers.machine();
+    return plan;
   }
 
   /** Sets the workload, which generates the clients' operations. */

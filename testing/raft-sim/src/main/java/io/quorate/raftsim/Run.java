@@ -45,13 +45,14 @@ final class Run {
   private final List<SimNode> nodes = new ArrayList<>();
   private final List<Client> clients = new ArrayList<>();
   private final Chaos chaos;
+  private final Shape shape;
   private final long electionNanos;
   private long operations;
 
   Run(RaftSimulation plan) {
     this.plan = plan;
     world = new World(plan.seed(), plan.reader());
-    Shape shape = new Shape(world.stream("shape"));
+    shape = new Shape(world.stream("shape"));
     electionNanos = shape.electionNanos();
     Faults faults =
         plan.faults() != null
@@ -113,6 +114,10 @@ final class Run {
       new SingleFaults(world, network, nodes, electionNanos).run(!plan.hasRealStores());
     }
     judgeHistory();
+    if (plan.faults() == null && plan.seed() % 8 == 0 && world.found().isEmpty()) {
+      clients.forEach(Client::stop);
+      new TwoGroups(world, shape, counts).run();
+    }
     return new SimulationReport(
         plan.seed(),
         world.found().map(f -> new Violation(plan.seed(), f.invariant(), f.what(), f.atNanos())),

@@ -68,7 +68,7 @@ public final class GroupTelemetry {
     Replica read = replica;
     Reading before = reading;
     if (read != null && (before == null || nowNanos - before.atNanos() >= READING_NANOS)) {
-      reading = new Reading(nowNanos, read.status(), read.stopped() != null);
+      reading = new Reading(nowNanos, read.status(), read.health(), read.stopped() != null);
     }
   }
 

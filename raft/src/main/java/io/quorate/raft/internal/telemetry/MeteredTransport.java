@@ -4,6 +4,7 @@ import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.Span;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.telemetry.RaftAttributes;
 import io.quorate.raft.transport.Receiver;
 import io.quorate.raft.transport.SnapshotBytes;
@@ -43,12 +44,22 @@ record MeteredTransport(
 
   @Override
   public void send(int group, long to, Message message) {
-    transport.send(group, to, message);
+    send(group, to, message, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public void send(int group, long to, Message message, long stamp) {
+    transport.send(group, to, message, stamp);
   }
 
   @Override
   public boolean sendStart(int group, long to, StartMessage message) {
-    return transport.sendStart(group, to, message);
+    return sendStart(group, to, message, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public boolean sendStart(int group, long to, StartMessage message, long stamp) {
+    return transport.sendStart(group, to, message, stamp);
   }
 
   @Override
@@ -80,7 +91,12 @@ record MeteredTransport(
 
     @Override
     public boolean receive(int group, long from, Message message) {
-      return receiver.receive(group, from, message);
+      return receive(group, from, message, IdentityStamp.ABSENT);
+    }
+
+    @Override
+    public boolean receive(int group, long from, Message message, long stamp) {
+      return receiver.receive(group, from, message, stamp);
     }
 
     @Override
@@ -90,7 +106,12 @@ record MeteredTransport(
 
     @Override
     public void receiveStart(int group, long from, StartMessage message) {
-      receiver.receiveStart(group, from, message);
+      receiveStart(group, from, message, IdentityStamp.ABSENT);
+    }
+
+    @Override
+    public void receiveStart(int group, long from, StartMessage message, long stamp) {
+      receiver.receiveStart(group, from, message, stamp);
     }
 
     @Override

@@ -42,6 +42,21 @@ record MeteredVault(SnapshotVault vault, Function<String, SnapshotWork> works)
   }
 
   @Override
+  public void checkpoint(SnapshotMark mark, long keptIndex) throws IOException {
+    vault.checkpoint(mark, keptIndex);
+  }
+
+  @Override
+  public long identity() {
+    return vault.identity();
+  }
+
+  @Override
+  public void saveIdentity(long stamp) throws IOException {
+    vault.saveIdentity(stamp);
+  }
+
+  @Override
   public boolean keep(SnapshotMark mark) {
     return vault.keep(mark);
   }

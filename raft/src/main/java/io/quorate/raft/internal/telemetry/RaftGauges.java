@@ -38,6 +38,8 @@ final class RaftGauges {
   private final ObservableLongMeasurement durable;
   private final ObservableLongMeasurement last;
   private final ObservableLongMeasurement applyLag;
+  private final ObservableDoubleMeasurement applyStall;
+  private final ObservableLongMeasurement foreignPeers;
   private final ObservableLongMeasurement failuresTolerated;
   private final ObservableLongMeasurement followerLag;
   private final ObservableLongMeasurement followerInFlight;
@@ -64,6 +66,9 @@ final class RaftGauges {
     durable = entries("log.durable", "The last entry on this node's disk");
     last = entries("log.last", "The last entry of the log");
     applyLag = entries("apply.lag", "Committed entries that the state machine has not applied");
+    applyStall = seconds("apply.stall", "How long the state machine's thread has been stalled");
+    foreignPeers =
+        gauge("peers.foreign", "{node}", "Members that have the history of another group");
     failuresTolerated =
         gauge(
             "failures.tolerated",
@@ -173,6 +178,8 @@ final class RaftGauges {
     durable.record(status.durableIndex(), of);
     last.record(status.lastIndex(), of);
     applyLag.record(Math.max(0, status.commitIndex() - status.appliedIndex()), of);
+    applyStall.record(reading.health().stall().toNanos() / 1e9, of);
+    foreignPeers.record(reading.health().foreignPeers().size(), of);
     if (reading.leads()) {
       status.failuresTolerated().ifPresent(many -> failuresTolerated.record(many, of));
     }

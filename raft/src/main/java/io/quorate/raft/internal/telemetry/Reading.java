@@ -1,5 +1,6 @@
 package io.quorate.raft.internal.telemetry;
 
+import io.quorate.raft.NodeHealth;
 import io.quorate.raft.core.Role;
 import io.quorate.raft.core.Status;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.List;
  * @param atNanos when it was read
  * @param stopped whether the replica has stopped
  */
-record Reading(long atNanos, Status status, boolean stopped) {
+record Reading(long atNanos, Status status, NodeHealth health, boolean stopped) {
   static final String LEADER = "leader";
   static final String FOLLOWER = "follower";
   static final String LEADERLESS = "leaderless";

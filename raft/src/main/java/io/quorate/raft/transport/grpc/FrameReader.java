@@ -19,6 +19,7 @@ final class FrameReader {
 
   private final ByteBuffer bytes;
   private int group;
+  private long stamp;
   private @Nullable StartMessage start;
 
   /**
@@ -49,6 +50,10 @@ final class FrameReader {
    * @throws CodecException if there is no valid message
    */
   @Nullable Message next() {
+    if (bytes.remaining() >= FrameWriter.STAMP_BYTES && bytes.getInt(bytes.position()) == 0) {
+      bytes.getInt();
+      stamp = bytes.getLong();
+    }
     int length = bytes.remaining() < Integer.BYTES ? -1 : bytes.getInt();
     if (length < MESSAGE_BYTES_MIN || length > bytes.remaining()) {
       throw new CodecException(
@@ -71,5 +76,10 @@ final class FrameReader {
   /** The group of the last message. */
   int group() {
     return group;
+  }
+
+  /** Returns the stamp of the last message; 0 if the frame has set none. */
+  long stamp() {
+    return stamp;
   }
 }

@@ -37,6 +37,8 @@ final class FrameWriter extends InputStream implements Drainable, KnownLength {
   /** The size of the largest message about starts in a frame, in bytes. */
   static final int START_BYTES_MAX = 64;
 
+  static final int STAMP_BYTES = Integer.BYTES + Long.BYTES;
+
   private static final int FRAME_HEAD_BYTES = 4;
   private static final int SMALL_BYTES = 4 << 10;
 
@@ -51,6 +53,7 @@ final class FrameWriter extends InputStream implements Drainable, KnownLength {
 
   private ByteBuffer small = ByteBuffer.allocate(SMALL_BYTES);
   private int partsBytes;
+  private long stamp;
 
   FrameWriter() {
     clear();
@@ -60,6 +63,7 @@ final class FrameWriter extends InputStream implements Drainable, KnownLength {
   void clear() {
     parts.clear();
     partsBytes = 0;
+    stamp = 0;
     if (small.capacity() > SMALL_BYTES_KEPT) {
       small = ByteBuffer.allocate(SMALL_BYTES);
     }
@@ -86,6 +90,20 @@ final class FrameWriter extends InputStream implements Drainable, KnownLength {
   void add(int group, ByteBuffer message) {
     room(MESSAGE_HEAD_BYTES + message.remaining());
     small.putInt(Short.BYTES + message.remaining()).putShort((short) group).put(message);
+  }
+
+  /**
+   * Sets the stamp of the following messages of this frame, and returns the bytes that this took.
+   * It is written as the length 0 and its 8 bytes, and only when it changes. Since version 3.
+   */
+  int stamp(long next) {
+    if (next == stamp) {
+      return 0;
+    }
+    stamp = next;
+    room(STAMP_BYTES);
+    small.putInt(0).putLong(next);
+    return STAMP_BYTES;
   }
 
   private void part(ByteBuffer part) {

@@ -7,6 +7,7 @@ import io.grpc.Server;
 import io.quorate.core.internal.Minimum;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.transport.Receiver;
 import io.quorate.raft.transport.SnapshotBytes;
 import io.quorate.raft.transport.Transport;
@@ -274,12 +275,17 @@ public final class GrpcTransport implements Transport {
    */
   @Override
   public void send(int group, long to, Message message) {
+    send(group, to, message, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public void send(int group, long to, Message message, long stamp) {
     requireNonNull(message, "message");
     requireGroup(group);
     Receiver own = started();
     Peer peer = peers.get(to);
     if (peer != null) {
-      peer.send(group, message);
+      peer.send(group, message, stamp);
     } else if (!closed
         && (strangers.size() >= STRANGERS_MAX || strangers.add(new Stranger(group, to)))) {
       net.loop().execute(() -> own.unreachable(group, to));
@@ -288,11 +294,16 @@ public final class GrpcTransport implements Transport {
 
   @Override
   public boolean sendStart(int group, long to, StartMessage message) {
+    return sendStart(group, to, message, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public boolean sendStart(int group, long to, StartMessage message, long stamp) {
     requireGroup(group);
     started();
     Peer peer = peers.get(to);
     if (peer != null) {
-      peer.sendStart(group, message);
+      peer.sendStart(group, message, stamp);
     }
     return true;
   }

@@ -80,11 +80,11 @@ final class InboundStream extends ServerCall.Listener<ByteBuffer> {
         if (message == null) {
           StartMessage start = current.start();
           if (start != null) {
-            receiver.receiveStart(current.group(), from, start);
+            receiver.receiveStart(current.group(), from, start, current.stamp());
           }
           continue;
         }
-        if (!receiver.receive(current.group(), from, message)) {
+        if (!receiver.receive(current.group(), from, message, current.stamp())) {
           held = message;
           var unused = timer.schedule(this::offer, pauseMillis, MILLISECONDS);
           pauseMillis = Math.min(PAUSE_MILLIS_MAX, pauseMillis * 2);

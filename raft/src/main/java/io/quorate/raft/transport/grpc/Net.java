@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Net {
   private static final int DISK_THREADS = 2;
+  private static final int LOOKUPS_WAITING_MAX = 256;
   private static final int CALLS_MAX = 1024;
   private static final int METADATA_BYTES_MAX = 8 << 10;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -53,7 +55,7 @@ final class Net {
 
   private final ReentrantLock making = new ReentrantLock();
   private final ThreadPoolExecutor disk;
-  private final ThreadPoolExecutor names;
+  private final Map<String, ThreadPoolExecutor> lookups = new ConcurrentHashMap<>();
   private final Set<ManagedChannel> channels = ConcurrentHashMap.newKeySet();
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
@@ -68,7 +70,6 @@ final class Net {
     String prefix = "quorate-raft-" + Long.toUnsignedString(config.node()) + "-";
     sockets = Sockets.of(config.nativeSockets());
     disk = pool(DISK_THREADS, prefix + "snapshot");
-    names = pool(1, prefix + "names");
   }
 
   @Nullable TlsContexts tls() {
@@ -110,6 +111,23 @@ final class Net {
       threads.add(thread);
       return thread;
     };
+  }
+
+  /**
+   * Each name has its own thread, because a lookup can block for many seconds and cannot be
+   * interrupted. The oldest waiting lookups belong to connection attempts that have timed out, and
+   * are dropped.
+   */
+  private ThreadPoolExecutor lookupThread() {
+    String name = "quorate-raft-" + Long.toUnsignedString(config.node()) + "-names";
+    return new ThreadPoolExecutor(
+        0,
+        1,
+        1,
+        SECONDS,
+        new LinkedBlockingQueue<>(LOOKUPS_WAITING_MAX),
+        new DefaultThreadFactory(name, true),
+        new ThreadPoolExecutor.DiscardOldestPolicy());
   }
 
   private ThreadPoolExecutor pool(int size, String name) {
@@ -163,7 +181,7 @@ final class Net {
             .eventLoopGroup(loop)
             .channelType(sockets.client(), InetSocketAddress.class)
             .directExecutor()
-            .offloadExecutor(names)
+            .offloadExecutor(lookups.computeIfAbsent(address.host(), host -> lookupThread()))
             .proxyDetector(proxies)
             .disableRetry()
             .disableServiceConfigLookUp()
@@ -208,6 +226,13 @@ final class Net {
    */
   Server listen(ServerServiceDefinition service) {
     InetSocketAddress address = new InetSocketAddress(config.bind().host(), config.bind().port());
+    if (address.isUnresolved()) {
+      throw new TransportException(
+          false,
+          "cannot listen on %s: the name does not resolve; bind to an address of this host, or to 0.0.0.0"
+              .formatted(config.bind()),
+          null);
+    }
     try {
       NettyServerBuilder builder =
           NettyServerBuilder.forAddress(address)
@@ -263,7 +288,7 @@ final class Net {
         server.awaitTermination(CLOSE_TIMEOUT.toNanos(), NANOSECONDS);
       }
       disk.shutdown();
-      names.shutdownNow();
+      lookups.values().forEach(ThreadPoolExecutor::shutdownNow);
       if (waits) {
         disk.awaitTermination(CLOSE_TIMEOUT.toNanos(), NANOSECONDS);
       }

@@ -54,17 +54,17 @@ final class Peer {
     return context.address();
   }
 
-  void send(int group, Message message) {
+  void send(int group, Message message, long stamp) {
     PeerStream lane =
         switch (Traffic.of(message)) {
           case CONTROL -> control;
           case ENTRIES -> entries;
         };
-    lane.send(group, message);
+    lane.send(group, message, stamp);
   }
 
-  void sendStart(int group, StartMessage message) {
-    control.send(group, message);
+  void sendStart(int group, StartMessage message, long stamp) {
+    control.send(group, message, stamp);
   }
 
   CompletableFuture<ByteBuffer> call(int group, ByteBuffer question) {

@@ -49,7 +49,7 @@ final class PeerStream {
 
   /** A queued message, or one about starts if {@code message} is null. */
   private record Waiting(
-      int group, @Nullable Message message, @Nullable StartMessage start, int bytes) {}
+      int group, @Nullable Message message, @Nullable StartMessage start, long stamp, int bytes) {}
 
   private final GrpcTransportConfig config;
   private final Net net;
@@ -124,7 +124,7 @@ final class PeerStream {
   }
 
   /** Queues a message, or drops it if there is no room. Any thread. */
-  void send(int group, Message message) {
+  void send(int group, Message message, long stamp) {
     int bytes = FrameWriter.bytesOf(message);
     if (bytes > config.messageBytesMax()) {
       if (lose(group)) {
@@ -136,13 +136,13 @@ final class PeerStream {
             config.messageBytesMax());
       }
     } else {
-      queue(new Waiting(group, message, null, bytes));
+      queue(new Waiting(group, message, null, stamp, bytes));
     }
   }
 
   /** The same for a message about starts. */
-  void send(int group, StartMessage message) {
-    queue(new Waiting(group, null, message, FrameWriter.START_BYTES_MAX));
+  void send(int group, StartMessage message, long stamp) {
+    queue(new Waiting(group, null, message, stamp, FrameWriter.START_BYTES_MAX));
   }
 
   private void queue(Waiting next) {
@@ -247,6 +247,9 @@ final class PeerStream {
         continue;
       }
       bytes += next.bytes;
+      if (version >= Wire.VERSION_OF_STAMPS) {
+        bytes += frame.stamp(next.stamp);
+      }
       used.set(next.group);
       if (next.message != null) {
         frame.add(next.group, next.message, next.bytes);

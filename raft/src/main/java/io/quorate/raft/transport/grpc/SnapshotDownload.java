@@ -116,6 +116,11 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
       SnapshotSink opened = receiver.snapshot(first.group(), from, first.install());
       sink = opened;
       offset = opened.resumeAt();
+      if (offset > first.size()) {
+        // The part is from a larger snapshot of the same entry. Verifying it discards it for the
+        // next attempt.
+        opened.complete();
+      }
       if (offset < 0 || offset > first.size()) {
         throw new IOException("resumeAt: %d (expected: 0..%d)".formatted(offset, first.size()));
       }

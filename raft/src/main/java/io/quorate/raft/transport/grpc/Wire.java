@@ -25,10 +25,13 @@ final class Wire {
   /** The versions of the wire format that this release supports. */
   static final int VERSION_MIN = 1;
 
-  static final int VERSION_MAX = 2;
+  static final int VERSION_MAX = 3;
 
   /** The first version whose nodes tell each other of their starts. */
   static final int VERSION_OF_STARTS = 2;
+
+  /** The first version whose frames carry the identity of a group. */
+  static final int VERSION_OF_STAMPS = 3;
 
   static final MethodDescriptor<InputStream, ByteBuffer> CONTROL =
       sent("Control", MethodDescriptor.MethodType.BIDI_STREAMING);

@@ -22,7 +22,8 @@ final class Inbox {
   private static final long REST_NANOS = 1_000_000;
 
   /** A queued message, or a task if {@code message} is {@code null}. */
-  record Waiting(long from, int group, @Nullable Message message, int bytes, Runnable task) {}
+  record Waiting(
+      long from, int group, @Nullable Message message, long stamp, int bytes, Runnable task) {}
 
   private static final class Lane {
     final Deque<Waiting> waiting = new ArrayDeque<>();
@@ -62,7 +63,7 @@ final class Inbox {
     NO_ROOM
   }
 
-  Outcome put(long from, int group, Message message) {
+  Outcome put(long from, int group, Message message, long stamp) {
     int bytes = MessageCodec.encodedBytes(message);
     lock.lock();
     try {
@@ -71,7 +72,7 @@ final class Inbox {
         return Outcome.NO_ROOM;
       }
       lane.bytes += bytes;
-      lane.waiting.add(new Waiting(from, group, message, bytes, () -> {}));
+      lane.waiting.add(new Waiting(from, group, message, stamp, bytes, () -> {}));
       changed.signal();
       return lane.waiting.size() == 1 ? Outcome.FIRST : Outcome.WAITS;
     } finally {
@@ -121,7 +122,7 @@ final class Inbox {
   private @Nullable Waiting poll() {
     Runnable task = tasks.poll();
     if (task != null) {
-      return new Waiting(0, 0, null, 0, task);
+      return new Waiting(0, 0, null, 0, 0, task);
     }
     Waiting urgent = poll(control);
     return urgent == null ? poll(entries) : urgent;

@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.opentelemetry.context.Context;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.transport.Receiver;
 import io.quorate.raft.transport.SnapshotBytes;
 import io.quorate.raft.transport.SnapshotSink;
@@ -96,6 +97,11 @@ public final class LocalTransport implements Transport {
 
   @Override
   public boolean sendStart(int group, long to, StartMessage message) {
+    return sendStart(group, to, message, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public boolean sendStart(int group, long to, StartMessage message, long stamp) {
     requireGroup(group);
     started();
     LocalTransport target = closed || to == node ? null : network.reach(node, to);
@@ -103,7 +109,7 @@ public final class LocalTransport implements Transport {
       target.inbox.put(
           () -> {
             if (network.isWhole(node, to)) {
-              target.started().receiveStart(group, node, message);
+              target.started().receiveStart(group, node, message, stamp);
             }
           });
     }
@@ -144,7 +150,7 @@ public final class LocalTransport implements Transport {
       if (sender != null) {
         sender.lose(next.group(), node);
       }
-    } else if (own.receive(next.group(), next.from(), message)) {
+    } else if (own.receive(next.group(), next.from(), message, next.stamp())) {
       inbox.done(next);
     } else {
       inbox.rest(next);
@@ -164,6 +170,11 @@ public final class LocalTransport implements Transport {
    */
   @Override
   public void send(int group, long to, Message message) {
+    send(group, to, message, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public void send(int group, long to, Message message, long stamp) {
     requireNonNull(message, "message");
     requireGroup(group);
     started();
@@ -171,7 +182,7 @@ public final class LocalTransport implements Transport {
     Inbox.Outcome outcome =
         target == null || to == node
             ? Inbox.Outcome.NO_ROOM
-            : target.inbox.put(node, group, message);
+            : target.inbox.put(node, group, message, stamp);
     switch (outcome) {
       case FIRST -> lost.removeIf(each -> each.node == to);
       case WAITS -> {}

@@ -23,7 +23,7 @@ public final class ModelDisk implements NodeDisk {
   private static final long BOOT_STEP = 1L << 24;
 
   /** A copy of such a disk. */
-  record Contents(@Nullable DiskState state, Map<Long, ModelVault.Kept> snapshots)
+  record Contents(@Nullable DiskState state, Map<Long, ModelVault.Kept> snapshots, long identity)
       implements Copy {}
 
   private final World world;
@@ -127,7 +127,7 @@ public final class ModelDisk implements NodeDisk {
 
   @Override
   public Copy copy() {
-    return new Contents(state == null ? null : state.copy(), vault.copy());
+    return new Contents(state == null ? null : state.copy(), vault.copy(), vault.identity());
   }
 
   @Override
@@ -137,12 +137,14 @@ public final class ModelDisk implements NodeDisk {
     }
     state = contents.state == null ? null : contents.state.copy();
     vault.replace(contents.snapshots);
+    vault.saveIdentity(contents.identity);
   }
 
   @Override
   public void wipe() {
     state = null;
     vault.replace(Map.of());
+    vault.saveIdentity(0);
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -23,6 +24,8 @@ final class ModelVault implements SnapshotVault {
   private final BooleanSupplier hasNoRoom;
   private final TreeMap<Long, Kept> kept = new TreeMap<>();
   private final TreeMap<Long, ByteArrayOutputStream> partial = new TreeMap<>();
+
+  private long identity;
 
   ModelVault(BooleanSupplier hasNoRoom) {
     this.hasNoRoom = hasNoRoom;
@@ -54,7 +57,29 @@ final class ModelVault implements SnapshotVault {
       throw new IOException("no snapshot that covers entry " + minimumIndex);
     }
     Kept found = newest.getValue();
-    return new Outgoing(found.mark, new Bytes(found.bytes));
+    // As in a real file, a checksum detects a transfer that was resumed from a different snapshot.
+    ByteBuffer file =
+        ByteBuffer.allocate(found.bytes.length + Integer.BYTES)
+            .put(found.bytes)
+            .putInt(Arrays.hashCode(found.bytes));
+    return new Outgoing(found.mark, new Bytes(file.array()));
+  }
+
+  @Override
+  public void checkpoint(SnapshotMark mark, long keptIndex) throws IOException {
+    if (hasNoRoom.getAsBoolean()) {
+      throw new IOException("no room for a checkpoint");
+    }
+  }
+
+  @Override
+  public long identity() {
+    return identity;
+  }
+
+  @Override
+  public void saveIdentity(long stamp) {
+    identity = stamp;
   }
 
   @Override
@@ -128,8 +153,15 @@ final class ModelVault implements SnapshotVault {
     @Override
     public void complete() throws IOException {
       ByteArrayOutputStream here = partial.remove(mark.index());
-      kept.putIfAbsent(
-          mark.index(), new Kept(mark, here == null ? new byte[0] : here.toByteArray()));
+      if (here == null || here.size() < Integer.BYTES) {
+        throw new IOException("the received part was deleted");
+      }
+      byte[] file = here.toByteArray();
+      byte[] bytes = Arrays.copyOf(file, file.length - Integer.BYTES);
+      if (ByteBuffer.wrap(file).getInt(bytes.length) != Arrays.hashCode(bytes)) {
+        throw new IOException("the snapshot does not match its checksum");
+      }
+      kept.putIfAbsent(mark.index(), new Kept(mark, bytes));
     }
 
     @Override

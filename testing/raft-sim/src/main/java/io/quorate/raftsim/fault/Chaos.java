@@ -89,6 +89,11 @@ public final class Chaos {
         random ->
             network.holdSnapshots(
                 world.nowNanos() + 2 * howLong(random), () -> counts.fault("slow-snapshot")));
+    again("stuck apply", faults.pauses(), this::stickApply);
+    if (faults.stalls() > 0) {
+      SplittableRandom restores = world.stream("restores");
+      nodes.forEach(node -> node.restoreTime(() -> slowRestore(restores)));
+    }
     again("fill", faults.fills(), this::fill);
     again("churn", faults.churn(), this::churn);
     again("transfer", faults.transfers(), this::transfer);
@@ -202,6 +207,21 @@ public final class Chaos {
     world.note("stall", node.id(), 0, 0);
   }
 
+  private void stickApply(SplittableRandom random) {
+    SimNode node = pick(random);
+    node.stallMachine(3 * howLong(random));
+    counts.fault("stuck-apply");
+    world.note("stuck apply", node.id(), 0, 0);
+  }
+
+  private long slowRestore(SplittableRandom random) {
+    if (over || random.nextBoolean()) {
+      return 0;
+    }
+    counts.fault("slow-restore");
+    return 2 * howLong(random);
+  }
+
   private void fill(SplittableRandom random) {
     SimNode node = pick(random);
     node.disk().full(true);
@@ -222,6 +242,7 @@ public final class Chaos {
       if (!node.isUp() && random.nextBoolean()) {
         if (random.nextDouble() < faults.rot()
             && node.disk().canRot()
+            && !node.storage().needsItsSnapshot()
             && tolerance.allowsLoss(node.id())) {
           node.disk().rot();
         }
@@ -271,6 +292,7 @@ public final class Chaos {
       node.disk().full(false);
       node.clockRate(1);
       node.resume();
+      node.stallMachine(0);
       node.start();
     }
   }

@@ -18,6 +18,21 @@ public interface Endpoint {
   /** A message about starts has arrived; it is lost if the node is down. */
   default void deliver(long from, StartMessage message) {}
 
+  /** Delivers a message with its sender's stamp. */
+  default void deliver(long from, Message message, long stamp) {
+    deliver(from, message);
+  }
+
+  /** Delivers a message of the start handshake with its sender's stamp. */
+  default void deliver(long from, StartMessage message, long stamp) {
+    deliver(from, message);
+  }
+
+  /** Returns whether a snapshot from this node may be stored. */
+  default boolean acceptsSnapshotFrom(long node) {
+    return true;
+  }
+
   /** Messages to a node were lost. */
   void unreachable(long node);
 

@@ -2,6 +2,7 @@ package io.quorate.raftsim.net;
 
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.transport.SnapshotBytes;
 import io.quorate.raft.transport.SnapshotSink;
 import io.quorate.raftsim.world.World;
@@ -68,15 +69,23 @@ public final class SimNetwork {
 
   /** Sends a message, or loses it. */
   public void send(long from, long to, Message message) {
+    send(from, to, message, IdentityStamp.ABSENT);
+  }
+
+  void send(long from, long to, Message message, long stamp) {
     if (message instanceof Message.TimeoutNow && random.nextDouble() < habits.deafLeaver()) {
       deafen(from);
     }
-    send(from, to, message.term(), target -> target.deliver(from, message));
+    send(from, to, message.term(), target -> target.deliver(from, message, stamp));
   }
 
   /** The same for a message about starts. */
   public void send(long from, long to, StartMessage message) {
-    send(from, to, message.term(), target -> target.deliver(from, message));
+    send(from, to, message, IdentityStamp.ABSENT);
+  }
+
+  void send(long from, long to, StartMessage message, long stamp) {
+    send(from, to, message.term(), target -> target.deliver(from, message, stamp));
   }
 
   private void send(long from, long to, long term, Consumer<Endpoint> delivery) {
@@ -167,7 +176,9 @@ public final class SimNetwork {
 
     void begin(@Nullable Endpoint target) {
       SnapshotSink sink =
-          target == null || !links.isOpen(from, to) ? null : target.snapshot(install);
+          target == null || !links.isOpen(from, to) || !target.acceptsSnapshotFrom(from)
+              ? null
+              : target.snapshot(install);
       if (target == null || sink == null) {
         end(false);
         return;

@@ -3,6 +3,7 @@ package io.quorate.raftsim.net;
 import io.quorate.core.internal.Internal;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.transport.Receiver;
 import io.quorate.raft.transport.SnapshotBytes;
 import io.quorate.raft.transport.Transport;
@@ -64,15 +65,25 @@ public final class SimTransport implements Transport {
 
   @Override
   public void send(int group, long to, Message message) {
+    send(group, to, message, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public void send(int group, long to, Message message, long stamp) {
     if (gate.opens(to, message)) {
-      network.send(from, to, message);
+      network.send(from, to, message, stamp);
     }
   }
 
   @Override
   public boolean sendStart(int group, long to, StartMessage message) {
+    return sendStart(group, to, message, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public boolean sendStart(int group, long to, StartMessage message, long stamp) {
     if (startGate.opens(to, message)) {
-      network.send(from, to, message);
+      network.send(from, to, message, stamp);
     }
     return true;
   }

@@ -85,4 +85,9 @@ final class OwnMember implements SimMember {
           }
         });
   }
+
+  @Override
+  public SimStore store() {
+    return node.storage().machineStore();
+  }
 }

@@ -20,6 +20,7 @@ final class SimLane implements Executor {
   private boolean armed;
   private boolean paused;
   private boolean dead;
+  private long blockedUntil;
 
   /** Runs the tasks of a turn. */
   interface Consumer {
@@ -54,7 +55,7 @@ final class SimLane implements Executor {
 
   private void run() {
     armed = false;
-    if (dead || paused) {
+    if (dead || paused || world.nowNanos() < blockedUntil) {
       return;
     }
     int many = tasksATurn.getAsInt();
@@ -65,6 +66,11 @@ final class SimLane implements Executor {
       turn.endTurn();
     }
     arm();
+  }
+
+  void block(long nanos) {
+    blockedUntil = world.nowNanos() + nanos;
+    world.after(nanos, this::arm);
   }
 
   void pause() {

@@ -41,4 +41,9 @@ public interface SimMember {
 
   /** Runs a task periodically, every {@code nanos} nanoseconds. */
   void every(long nanos, Runnable task);
+
+  /** Returns the node's store, in which a durable state machine keeps its state across restarts. */
+  default SimStore store() {
+    throw new UnsupportedOperationException("store: none (expected: a member of a simulation)");
+  }
 }

@@ -1,10 +1,12 @@
 package io.quorate.raftsim.node;
 
+import io.quorate.raft.DurableStateMachine;
 import io.quorate.raft.StateMachine;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.Role;
 import io.quorate.raft.core.StartMessage;
 import io.quorate.raft.core.Status;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.Payload;
 import io.quorate.raft.log.SnapshotMark;
@@ -35,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +61,7 @@ public final class SimNode implements NodeView, Endpoint {
   private final SplittableRandom crashRandom;
   private final SplittableRandom electionRandom;
   private NodeHabits habits;
+  private LongSupplier restoreNanos = () -> 0;
   private @Nullable Start running;
 
   /** The status after the latest step. */
@@ -86,8 +90,10 @@ public final class SimNode implements NodeView, Endpoint {
         new SimLane(world, () -> waitFor(habits.fileNanos()), () -> 1, quiet);
     private final OwnMember own = new OwnMember(SimNode.this, world, clock, apply);
     private final WatchedMachine machine =
-        new WatchedMachine(
-            machines.apply(own), (index, hash) -> judge.applied(SimNode.this, index, hash));
+        WatchedMachine.of(
+            machines.apply(own),
+            storage,
+            (index, hash) -> judge.applied(SimNode.this, index, hash));
     private final WatchedStore store;
     private final SnapshotVault vault;
     private final Replica replica;
@@ -96,9 +102,13 @@ public final class SimNode implements NodeView, Endpoint {
 
     Start(NodeDisk.Opened opened, StoredLog found) {
       store = new WatchedStore(opened.store(), this, found, storage.promised());
+      storage.machineStore().onWrite(this::beforeEffect);
       vault =
           new WatchedVault(
-              opened.vault(), (mark, hash) -> judge.snapshot(SimNode.this, mark, hash));
+              opened.vault(),
+              (mark, hash) ->
+                  judge.snapshot(
+                      SimNode.this, mark, machine instanceof DurableStateMachine ? 0 : hash));
       replica =
           new Replica(
               config,
@@ -157,6 +167,7 @@ public final class SimNode implements NodeView, Endpoint {
     @Override
     public void onInstall(SnapshotMark mark) {
       counts.install();
+      stallMachine(restoreNanos.getAsLong());
       judge.installs(SimNode.this, mark);
     }
 
@@ -222,7 +233,9 @@ public final class SimNode implements NodeView, Endpoint {
     clock = new SimClock(world);
     laneRandom = world.stream("lanes " + id());
     crashRandom = world.stream("crashes " + id());
-    electionRandom = world.stream("elections " + id());
+    electionRandom =
+        world.stream(
+            "elections " + id() + (world.nowNanos() == 0 ? "" : " at " + world.nowNanos()));
     ticksEveryNanos = config.core().heartbeatInterval().toNanos() / 3;
     start();
     network.join(id(), this);
@@ -254,6 +267,9 @@ public final class SimNode implements NodeView, Endpoint {
       }
       running = start;
       paused = false;
+      if (status.snapshot().index() > 0) {
+        stallMachine(restoreNanos.getAsLong());
+      }
       world.note("start", id(), status.hardState().term(), status.lastIndex());
     } catch (IOException | RuntimeException e) {
       if (disk().isFull()) {
@@ -273,6 +289,7 @@ public final class SimNode implements NodeView, Endpoint {
     running = null;
     start.die();
     disk().crash();
+    storage.machineStore().crash(crashRandom);
     counts.crash();
     world.note("crash", id(), status.hardState().term(), status.lastIndex());
   }
@@ -360,6 +377,21 @@ public final class SimNode implements NodeView, Endpoint {
     }
   }
 
+  /**
+   * Blocks the state machine's thread for this long from now, while the rest of the node runs; 0
+   * ends a block.
+   */
+  public void stallMachine(long nanos) {
+    if (running != null) {
+      running.apply.block(nanos);
+    }
+  }
+
+  /** Sets how long each restore of a snapshot takes. */
+  public void restoreTime(LongSupplier nanos) {
+    restoreNanos = nanos;
+  }
+
   /** Replaces its delays and crashes. */
   public void behave(NodeHabits other) {
     habits = other;
@@ -440,14 +472,24 @@ public final class SimNode implements NodeView, Endpoint {
 
   @Override
   public void deliver(long from, Message message) {
+    deliver(from, message, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public void deliver(long from, Message message, long stamp) {
     if (running != null && running.loop.waiting() < INBOX_MAX) {
-      onLoop(replica -> replica.receive(from, message));
+      onLoop(replica -> replica.receive(from, message, stamp));
     }
   }
 
   @Override
   public void deliver(long from, StartMessage message) {
-    onLoop(replica -> replica.receive(from, message));
+    deliver(from, message, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public void deliver(long from, StartMessage message, long stamp) {
+    onLoop(replica -> replica.receive(from, message, stamp));
   }
 
   @Override
@@ -459,6 +501,11 @@ public final class SimNode implements NodeView, Endpoint {
   public @Nullable SnapshotSink snapshot(Message.InstallSnapshot install) {
     Start start = running;
     return start == null ? null : start.vault.incoming(install);
+  }
+
+  @Override
+  public boolean acceptsSnapshotFrom(long node) {
+    return running != null && running.replica.acceptsSnapshotFrom(node);
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The disk of a node, the contents that it must have, and older copies of both. The contents are
@@ -19,18 +20,46 @@ public final class Storage {
   private static final int COPIES_MAX = 4;
 
   /** A copy that was made while the node was down. */
-  private record Copy(NodeDisk.Copy contents, DiskState promised) {}
+  private record Copy(
+      NodeDisk.Copy contents,
+      DiskState promised,
+      Map<String, byte[]> machine,
+      boolean isRestoring) {}
 
   private final NodeDisk disk;
+  private final SimStore machineStore = new SimStore();
+
+  private int replacements;
   private final Deque<Copy> copies = new ArrayDeque<>();
   private SnapshotMark beginning;
   private DiskState promised;
   private boolean keepsCopies;
 
+  /** Set from the start of a restore until its result is durable. */
+  boolean isRestoring;
+
   Storage(NodeDisk disk, SnapshotMark beginning) {
     this.disk = disk;
     this.beginning = beginning;
     promised = new DiskState(beginning);
+  }
+
+  SimStore machineStore() {
+    return machineStore;
+  }
+
+  /** Returns whether a crash may have left the state machine's store partly restored. */
+  public boolean needsItsSnapshot() {
+    return isRestoring;
+  }
+
+  /**
+   * Every other time the store survives the loss of the log, as it would on a volume of its own.
+   */
+  private void loseMachine() {
+    if (needsItsSnapshot() || replacements++ % 2 == 1) {
+      machineStore.replace(Map.of());
+    }
   }
 
   NodeDisk disk() {
@@ -52,7 +81,7 @@ public final class Storage {
   }
 
   private Copy copy() {
-    return new Copy(disk.copy(), promised.copy());
+    return new Copy(disk.copy(), promised.copy(), Map.copyOf(machineStore.entries()), isRestoring);
   }
 
   /** From now on copies the disk before each start. */
@@ -78,12 +107,14 @@ public final class Storage {
   /** Deletes the contents. */
   public void wipe() {
     disk.wipe();
+    loseMachine();
     become(empty());
   }
 
   /** Drops the group; the next start joins it anew. */
   public void drop() {
     disk.drop();
+    loseMachine();
     become(empty());
   }
 
@@ -103,6 +134,8 @@ public final class Storage {
 
   private void replace(Copy copy) {
     disk.restore(copy.contents);
+    machineStore.replace(copy.machine);
+    isRestoring = copy.isRestoring;
     become(copy.promised.copy());
   }
 

@@ -1,12 +1,15 @@
 package io.quorate.raftsim.node;
 
+import io.quorate.raft.DurableStateMachine;
 import io.quorate.raft.StateMachine;
+import io.quorate.raft.internal.DurableStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Map;
 
 /** Reports the commands that a state machine applies. */
-final class WatchedMachine implements StateMachine {
+class WatchedMachine implements StateMachine {
   /** Receives applied commands. */
   interface Applied {
     /** A command was applied; {@code hash} covers it and its result. */
@@ -16,7 +19,13 @@ final class WatchedMachine implements StateMachine {
   private final StateMachine machine;
   private final Applied applied;
 
-  WatchedMachine(StateMachine machine, Applied applied) {
+  static WatchedMachine of(StateMachine machine, Storage storage, Applied applied) {
+    return machine instanceof DurableStateMachine durable
+        ? new Durable(durable, storage, applied)
+        : new WatchedMachine(machine, applied);
+  }
+
+  private WatchedMachine(StateMachine machine, Applied applied) {
     this.machine = machine;
     this.applied = applied;
   }
@@ -52,5 +61,35 @@ final class WatchedMachine implements StateMachine {
   @Override
   public void restore(InputStream in) throws IOException {
     machine.restore(in);
+  }
+
+  private static final class Durable extends WatchedMachine implements DurableStateMachine {
+    private final DurableStateMachine durable;
+    private final Storage storage;
+    private boolean isRestoring;
+
+    Durable(DurableStateMachine durable, Storage storage, Applied applied) {
+      super(durable, applied);
+      this.durable = durable;
+      this.storage = storage;
+    }
+
+    @Override
+    public Map<String, byte[]> records() throws IOException {
+      return durable.records();
+    }
+
+    @Override
+    public void commit(Map<String, byte[]> records) throws IOException {
+      isRestoring = DurableStore.beginsRestore(records);
+      storage.isRestoring |= isRestoring;
+      durable.commit(records);
+    }
+
+    @Override
+    public void sync() throws IOException {
+      durable.sync();
+      storage.isRestoring = isRestoring;
+    }
   }
 }

@@ -45,6 +45,21 @@ final class WatchedVault implements SnapshotVault {
   }
 
   @Override
+  public void checkpoint(SnapshotMark mark, long keptIndex) throws IOException {
+    vault.checkpoint(mark, keptIndex);
+  }
+
+  @Override
+  public long identity() {
+    return vault.identity();
+  }
+
+  @Override
+  public void saveIdentity(long stamp) throws IOException {
+    vault.saveIdentity(stamp);
+  }
+
+  @Override
   public boolean keep(SnapshotMark mark) {
     return vault.keep(mark);
   }

@@ -2,9 +2,11 @@ package io.quorate.raftsim.register;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.raft.DurableStateMachine;
 import io.quorate.raftsim.Outcome;
 import io.quorate.raftsim.SimClient;
 import io.quorate.raftsim.Workload;
+import io.quorate.raftsim.node.SimMember;
 import io.quorate.testkit.linearizability.History;
 import io.quorate.testkit.linearizability.HistoryRecorder;
 import io.quorate.testkit.linearizability.HistoryRecorder.Call;
@@ -53,6 +55,11 @@ public final class RegisterWorkload implements Workload {
     return new RegisterMachine(this::applied);
   }
 
+  /** Returns a state machine that keeps the registers in the store of its node. */
+  public DurableStateMachine durableMachine(SimMember member) {
+    return new DurableRegisters(machine(), member);
+  }
+
   private void applied(long operation) {
     applied.add(operation);
     if (notDone.contains(operation)) {
@@ -69,7 +76,11 @@ public final class RegisterWorkload implements Workload {
     if (read) {
       Call call = call(client, key, Register.GET, null, null);
       client.read(
-          machine -> ((RegisterMachine) machine).read(key),
+          machine ->
+              (machine instanceof DurableRegisters durable
+                      ? durable.registers()
+                      : (RegisterMachine) machine)
+                  .read(key),
           outcome -> {
             record(client, call, outcome, result -> shown(result.getLong(Long.BYTES)));
             saw(key, before, outcome);

@@ -1,0 +1,170 @@
+package io.quorate.raft.internal;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.raft.DurableStateMachine;
+import io.quorate.raft.StateMachine;
+import io.quorate.raft.StateMismatchException;
+import io.quorate.raft.core.Restored;
+import io.quorate.raft.replica.SnapshotVault;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps a {@link DurableStateMachine}, and keeps in its records the log position that it has
+ * reached. The record {@code raft/position} has this format:
+ *
+ * <pre>
+ * version 1 | group 2 | identity 8, or 0 | index 8, or -1 during a restore | term 8
+ * </pre>
+ */
+public final class DurableStore implements StateMachine {
+  private static final String POSITION = "raft/position";
+  private static final byte VERSION = 1;
+  private static final int POSITION_BYTES = 27;
+  private static final long RESTORING = -1;
+
+  private final DurableStateMachine machine;
+  private final int group;
+  private final long openedIndex;
+  private final long openedTerm;
+  private volatile long identity;
+
+  private DurableStore(DurableStateMachine machine, int group, byte @Nullable [] position) {
+    this.machine = machine;
+    this.group = group;
+    if (position != null && (position.length != POSITION_BYTES || position[0] != VERSION)) {
+      throw new StateMismatchException(
+          "its record %s is %s (expected: format version 1)"
+              .formatted(POSITION, HexFormat.of().formatHex(position)));
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(position == null ? encode(0, 0) : position).position(1);
+    int owner = Short.toUnsignedInt(bytes.getShort());
+    if (owner != group) {
+      throw new StateMismatchException(
+          "it belongs to group %d (expected: %d)".formatted(owner, group));
+    }
+    identity = bytes.getLong();
+    openedIndex = bytes.getLong();
+    openedTerm = bytes.getLong();
+  }
+
+  /**
+   * Opens a durable state machine, and returns any other one as it is.
+   *
+   * @throws StateMismatchException if the node cannot bring the store up to date
+   */
+  public static StateMachine open(
+      StateMachine machine, int group, Restored log, SnapshotVault vault) {
+    if (!(machine instanceof DurableStateMachine durable)) {
+      return machine;
+    }
+    DurableStore store;
+    try {
+      store = new DurableStore(durable, group, durable.records().get(POSITION));
+    } catch (IOException e) {
+      throw new UncheckedIOException("state machine: its records cannot be read: " + e, e);
+    }
+    store.bindTo(vault.identity());
+    if (store.openedIndex < log.snapshot().index()) {
+      try {
+        vault.open(log.snapshot()).close();
+      } catch (IOException noSnapshot) {
+        throw new StateMismatchException(
+            "it %s (expected: at least entry %d, up to which the log is compacted)"
+                .formatted(
+                    store.openedIndex == RESTORING
+                        ? "is partly restored"
+                        : "ends at entry " + store.openedIndex,
+                    log.snapshot().index()));
+      }
+    }
+    return store;
+  }
+
+  /** Returns the last entry that the store contained when it was opened. */
+  public long openedIndex() {
+    return openedIndex;
+  }
+
+  /** Returns the term of that entry. */
+  public long openedTerm() {
+    return openedTerm;
+  }
+
+  /**
+   * Ties the store to the group's identity, if that is final.
+   *
+   * @throws StateMismatchException if it is tied to another one
+   */
+  public void bindTo(long stamp) {
+    if (!IdentityStamp.isFinal(stamp)) {
+      return;
+    }
+    if (IdentityStamp.conflict(identity, stamp)) {
+      throw new StateMismatchException(
+          "it belongs to the group with identity %s (expected: %s)"
+              .formatted(IdentityStamp.text(identity), IdentityStamp.text(stamp)));
+    }
+    identity = stamp;
+  }
+
+  private byte[] encode(long index, long term) {
+    return ByteBuffer.allocate(POSITION_BYTES)
+        .put(VERSION)
+        .putShort((short) group)
+        .putLong(identity)
+        .putLong(index)
+        .putLong(term)
+        .array();
+  }
+
+  /** Returns whether the records of a commit mark the start of a restore. */
+  public static boolean beginsRestore(Map<String, byte[]> records) {
+    return ByteBuffer.wrap(requireNonNull(records.get(POSITION)))
+            .getLong(POSITION_BYTES - 2 * Long.BYTES)
+        == RESTORING;
+  }
+
+  /** Ends a batch with this entry. */
+  public void commit(long index, long term) throws IOException {
+    machine.commit(Map.of(POSITION, encode(index, term)));
+  }
+
+  /** Makes all batches durable. */
+  public void sync() throws IOException {
+    machine.sync();
+  }
+
+  @Override
+  public byte[] apply(long index, ByteBuffer command) {
+    return machine.apply(index, command);
+  }
+
+  @Override
+  public byte[] apply(long index, long term, ByteBuffer command) {
+    return machine.apply(index, term, command);
+  }
+
+  @Override
+  public View snapshot() {
+    return machine.snapshot();
+  }
+
+  /**
+   * Marks the store as unusable until the next {@link #commit}, so that a crash repeats the
+   * restore.
+   */
+  @Override
+  public void restore(InputStream in) throws IOException {
+    commit(RESTORING, 0);
+    sync();
+    machine.restore(in);
+    sync();
+  }
+}

@@ -1,0 +1,53 @@
+package io.quorate.raft.internal;
+
+import java.util.HexFormat;
+
+/**
+ * Encodes what a node knows of its group's identity as one number, which accompanies its messages
+ * and is stored with its snapshots. The upper 63 bits are the identity, and the lowest is set once
+ * it is final.
+ */
+public final class IdentityStamp {
+  /** The sender runs an earlier release, or its transport carries no stamps. */
+  public static final long ABSENT = 0;
+
+  /** The node has no identity yet. */
+  public static final long NONE = 1;
+
+  private IdentityStamp() {}
+
+  /** Returns a provisional identity from random bits. */
+  public static long create(long random) {
+    return provisional(random | 2);
+  }
+
+  /** Returns whether a stamp names an identity. */
+  public static boolean isPresent(long stamp) {
+    return provisional(stamp) != 0;
+  }
+
+  /** Returns whether a stamp names an identity that can no longer change. */
+  public static boolean isFinal(long stamp) {
+    return isPresent(stamp) && (stamp & 1) != 0;
+  }
+
+  /** Returns the same identity, not yet final. */
+  public static long provisional(long stamp) {
+    return stamp & ~1L;
+  }
+
+  /** Returns the same identity as a final one. */
+  public static long finalized(long stamp) {
+    return stamp | 1;
+  }
+
+  /** Returns whether both name an identity, and not the same. */
+  public static boolean conflict(long one, long other) {
+    return isPresent(one) && isPresent(other) && provisional(one) != provisional(other);
+  }
+
+  /** Returns a final identity as text; empty for any other stamp. */
+  public static String text(long stamp) {
+    return isFinal(stamp) ? HexFormat.of().toHexDigits(stamp >>> 1) : "";
+  }
+}

@@ -1,0 +1,130 @@
+package io.quorate.raft.replica;
+
+import io.quorate.raft.StateMismatchException;
+import io.quorate.raft.core.RaftCore;
+import io.quorate.raft.internal.DurableStore;
+import io.quorate.raft.log.EntryBatch;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads committed entries for the state machine, as far as it has room for them. Used on the loop.
+ */
+final class EntryFeed {
+  private final Replica replica;
+  private final RaftCore core;
+  private final ReplicaEffects effects;
+  private final Applier applying;
+  private final long bytesMax;
+
+  /** The last entry to be applied, and the last that was passed to the state machine. */
+  private long wantedIndex;
+
+  private long handedIndex;
+
+  /** Whether entries to apply are being read from the disk. */
+  private boolean loading;
+
+  /** A durable machine whose last entry the log has not yet confirmed as committed. */
+  private @Nullable DurableStore unconfirmed;
+
+  EntryFeed(
+      Replica replica, RaftCore core, ReplicaEffects effects, Applier applying, long bytesMax) {
+    this.replica = replica;
+    this.core = core;
+    this.effects = effects;
+    this.applying = applying;
+    this.bytesMax = bytesMax;
+  }
+
+  long wantedIndex() {
+    return wantedIndex;
+  }
+
+  long handedIndex() {
+    return handedIndex;
+  }
+
+  long backlogBytes() {
+    return wantedIndex > handedIndex ? core.bytes(handedIndex + 1, wantedIndex) : 0;
+  }
+
+  /** Continues after a snapshot. */
+  void skipTo(long index) {
+    wantedIndex = index;
+    handedIndex = index;
+    unconfirmed = null;
+  }
+
+  /** Continues after the entries of a durable machine, even if the log has lost them. */
+  void resume(DurableStore store) {
+    handedIndex = store.openedIndex();
+    applying.resumeAt(handedIndex);
+    unconfirmed = store;
+  }
+
+  void committed(long index) {
+    wantedIndex = index;
+    if (unconfirmed == null) {
+      return;
+    }
+    // The store has only committed entries, so every leader has them, and no later term precedes
+    // them.
+    long term = core.termAt(Math.min(index, handedIndex));
+    boolean fits =
+        index >= handedIndex
+            ? term == unconfirmed.openedTerm()
+            : term <= unconfirmed.openedTerm()
+                && !(core.isLeader() && core.status().lastIndex() < handedIndex);
+    if (!fits) {
+      throw new StateMismatchException(
+          "it ends at entry %d of term %d (expected: an entry that this group has committed)"
+              .formatted(handedIndex, unconfirmed.openedTerm()));
+    }
+    if (index >= handedIndex) {
+      unconfirmed = null;
+    }
+  }
+
+  void pump() {
+    while (!loading
+        && replica.stopped() == null
+        && handedIndex < wantedIndex
+        && applying.hasRoom()) {
+      long first = handedIndex + 1;
+      long last = core.lastWithin(first, wantedIndex, bytesMax);
+      loading = true;
+      effects.load(first, last, batches -> loaded(first, batches), gone -> notLoaded(first, gone));
+    }
+  }
+
+  /** Entries could not be read. That is expected if a snapshot has replaced them meanwhile. */
+  private void notLoaded(long first, IOException why) {
+    loading = false;
+    if (handedIndex == first - 1) {
+      replica.stop(why);
+    } else {
+      pump();
+    }
+  }
+
+  private void loaded(long first, List<EntryBatch> batches) {
+    loading = false;
+    // A snapshot may have replaced them meanwhile.
+    if (replica.stopped() == null && handedIndex == first - 1) {
+      for (EntryBatch batch : batches) {
+        if (batch.firstIndex() != handedIndex + 1) {
+          replica.stop(
+              new IllegalStateException(
+                  "entry %d to apply (expected: %d)"
+                      .formatted(batch.firstIndex(), handedIndex + 1)));
+          return;
+        }
+        handedIndex = batch.lastIndex();
+      }
+      replica.hand(batches);
+    }
+    pump();
+  }
+}

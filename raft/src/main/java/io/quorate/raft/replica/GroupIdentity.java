@@ -1,0 +1,241 @@
+package io.quorate.raft.replica;
+
+import io.quorate.raft.core.Message;
+import io.quorate.raft.core.RaftCore;
+import io.quorate.raft.core.Status;
+import io.quorate.raft.internal.IdentityStamp;
+import io.quorate.raft.quorum.NodeIds;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Agrees on a random identity for the group, and keeps nodes with another one away from the core.
+ * Log matching (§5.3 of the paper) compares only terms and indexes, which two unrelated groups can
+ * share. Used on the loop.
+ *
+ * <p>The first leader creates the identity, and followers take it from their leader. It becomes
+ * final when an entry that was sent with it is committed: every later leader has that entry (§5.4),
+ * so it has either this identity or none. A leader that has entries but no identity, as after an
+ * upgrade, waits for the stamps of all members, and reuses a final identity that it finds among
+ * them. Two nodes of one group therefore never have different final identities.
+ */
+final class GroupIdentity {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupIdentity.class);
+
+  private final ReplicaConfig config;
+  private final RaftCore core;
+  private final SnapshotVault vault;
+  private final Lanes lanes;
+  private final long candidate;
+  private final LongConsumer onFinal;
+  private final Set<Long> foreign = new HashSet<>();
+
+  /** The nodes whose latest message as a leader was accepted. Read by the transport's threads. */
+  private final Set<Long> snapshotSenders = ConcurrentHashMap.newKeySet();
+
+  private long stamp;
+  private long stored;
+  private long adoptedTerm;
+
+  /** The stamp that is being written, if any. */
+  private long storing = IdentityStamp.ABSENT;
+
+  /** The term that this node last led, and the stamps of its followers in that term. */
+  private long ledTerm;
+
+  private final Map<Long, Long> followers = new HashMap<>();
+
+  /** Whether every entry of that term was sent with the identity. */
+  private boolean isStampedFromStart;
+
+  GroupIdentity(
+      ReplicaConfig config,
+      RaftCore core,
+      SnapshotVault vault,
+      Lanes lanes,
+      long random,
+      LongConsumer onFinal) {
+    this.config = config;
+    this.core = core;
+    this.vault = vault;
+    this.lanes = lanes;
+    this.onFinal = onFinal;
+    candidate = IdentityStamp.create(random);
+    stored = IdentityStamp.isPresent(vault.identity()) ? vault.identity() : IdentityStamp.NONE;
+    stamp = stored;
+  }
+
+  long stamp() {
+    return stamp;
+  }
+
+  /** Returns the members whose latest message came from another group. */
+  Set<Long> foreignPeers() {
+    if (!foreign.isEmpty()) {
+      NodeIds members = core.status().membership().members();
+      return foreign.stream().filter(members::contains).collect(Collectors.toSet());
+    }
+    return Set.of();
+  }
+
+  /**
+   * A snapshot is stored before the core sees its message, so its sender is checked first. Any
+   * thread.
+   */
+  boolean acceptsSnapshotFrom(long node) {
+    return snapshotSenders.contains(node);
+  }
+
+  /** Returns whether the sender of any kind of message may belong to this group. */
+  boolean admits(long from, long theirs) {
+    if (!IdentityStamp.isFinal(stamp) || !IdentityStamp.isFinal(theirs) || stamp == theirs) {
+      if (!foreign.isEmpty()) {
+        foreign.remove(from);
+      }
+      return true;
+    }
+    snapshotSenders.remove(from);
+    if (foreign.add(from)) {
+      LOG.error(
+          "raft.peer.foreign node={} group={} identity={} peer={} peerIdentity={}: the two have unrelated histories. Decide which"
+              + " one to keep; on the nodes of the other, delete the group's data and join with Membership.NONE",
+          config.core().self(),
+          config.group(),
+          IdentityStamp.text(stamp),
+          Long.toUnsignedString(from),
+          IdentityStamp.text(theirs));
+    }
+    return false;
+  }
+
+  /** Returns whether the core may see a message, and learns from its stamp. */
+  boolean admits(long from, long theirs, Message message) {
+    if (!admits(from, theirs)) {
+      return false;
+    }
+    boolean isFromLeader =
+        message instanceof Message.Append || message instanceof Message.Heartbeat;
+    if (IdentityStamp.isFinal(stamp)) {
+      // A member with an outdated provisional identity cannot win an election, but its replies
+      // count.
+      if (IdentityStamp.conflict(stamp, theirs)
+          && (isFromLeader
+              || message instanceof Message.PreVote
+              || message instanceof Message.RequestVote)) {
+        snapshotSenders.remove(from);
+        return false;
+      }
+    } else if (isFromLeader && message.term() >= core.term()) {
+      // A leader's first heartbeat can precede its identity, and be delivered after later ones.
+      if (IdentityStamp.isPresent(theirs) || message.term() != adoptedTerm) {
+        adoptedTerm = message.term();
+        set(IdentityStamp.isPresent(theirs) ? theirs : IdentityStamp.NONE);
+      }
+    } else if (message instanceof Message.HeartbeatAck && message.term() == ledTerm) {
+      followers.put(from, theirs);
+    }
+    // After a crash, the leader's entries must not be found beside an identity that it has
+    // replaced.
+    if (isReplaced(stored) || isReplaced(storing)) {
+      snapshotSenders.clear();
+      return !(message instanceof Message.Append);
+    }
+    if (isFromLeader && !snapshotSenders.contains(from)) {
+      snapshotSenders.add(from);
+    }
+    return true;
+  }
+
+  /** Lets a leader create the identity or make it final. Called after each step of the core. */
+  void afterStep() {
+    if (IdentityStamp.isFinal(stamp) || !core.isLeader()) {
+      return;
+    }
+    if (ledTerm != core.term()) {
+      ledTerm = core.term();
+      followers.clear();
+      // A leader whose only entry is its own first one knows that nothing was ever committed.
+      if (!IdentityStamp.isPresent(stamp) && core.status().lastIndex() == 1) {
+        set(candidate);
+      }
+      isStampedFromStart = IdentityStamp.isPresent(stamp);
+    }
+    if (isStampedFromStart && core.termAt(core.status().commitIndex()) == ledTerm) {
+      set(IdentityStamp.finalized(stamp));
+    }
+  }
+
+  /**
+   * Gives an existing group an identity once all members support that, and repeats a failed write.
+   */
+  void tick() {
+    store();
+    if (IdentityStamp.isFinal(stamp) || !core.isLeader() || isStampedFromStart) {
+      return;
+    }
+    Status status = core.status();
+    List<Long> stamps =
+        status.followers().stream()
+            .map(each -> followers.getOrDefault(each.node(), IdentityStamp.ABSENT))
+            .toList();
+    if (stamps.contains(IdentityStamp.ABSENT) || core.termAt(status.commitIndex()) != ledTerm) {
+      return;
+    }
+    if (!IdentityStamp.isPresent(stamp)) {
+      set(stamps.stream().filter(IdentityStamp::isFinal).findFirst().orElse(candidate));
+    } else if (stamps.stream().allMatch(each -> IdentityStamp.provisional(each) == stamp)) {
+      set(IdentityStamp.finalized(stamp));
+    }
+  }
+
+  private void set(long next) {
+    if (next != stamp) {
+      stamp = next;
+      store();
+      if (IdentityStamp.isFinal(next)) {
+        onFinal.accept(next);
+      }
+    }
+  }
+
+  private void store() {
+    if (storing != IdentityStamp.ABSENT || stored == stamp) {
+      return;
+    }
+    long written = stamp;
+    storing = written;
+    lanes
+        .slow()
+        .execute(
+            () -> {
+              try {
+                vault.saveIdentity(written);
+                lanes
+                    .loop()
+                    .execute(
+                        () -> {
+                          stored = written;
+                          storing = IdentityStamp.ABSENT;
+                          store();
+                        });
+              } catch (IOException e) {
+                LOG.debug("raft.identity.deferred group={} cause={}", config.group(), e.toString());
+                lanes.loop().execute(() -> storing = IdentityStamp.ABSENT);
+              }
+            });
+  }
+
+  private boolean isReplaced(long onDisk) {
+    return IdentityStamp.isPresent(onDisk)
+        && IdentityStamp.provisional(onDisk) != IdentityStamp.provisional(stamp);
+  }
+}
