@@ -1,6 +1,7 @@
 package io.quorate.gateway;
 
 import static io.quorate.testsupport.Await.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.etcd.EtcdNode;
@@ -86,7 +87,7 @@ class BrokenEndpointTest {
       }
       for (var each : routes.entrySet()) {
         long succeeded =
-            sent.get(each.getKey()).stream()
+            requireNonNull(sent.get(each.getKey())).stream()
                 .skip(1_000)
                 .filter(status -> status.join() == 200)
                 .count();

@@ -31,7 +31,8 @@ public final class MemoryCeiling {
   }
 
   /**
-   * Returns the bound in bytes for one group.
+   * Returns the bound in bytes for one group. The default snapshot threshold grows with a state
+   * beyond 64 MiB; for such a state, pass its size as {@link ReplicaConfig#snapshotBytes}.
    *
    * @param nodes the number of nodes in the group, including this one
    * @param batchBytes the mean size of a batch, at least 1. 16 KiB is a conservative estimate for a
@@ -54,7 +55,11 @@ public final class MemoryCeiling {
     long unanswered = core.uncommittedBytesMax() + replica.unappliedBytesMax();
     long applying = 2 * replica.applyBytesMax();
     long catchingUp = (nodes - 1) * core.inflightBytesMax();
-    long batches = (replica.snapshotBytes() + core.retainBytesMax()) / batchBytes;
+    long threshold =
+        replica.snapshotBytes() == ReplicaConfig.SNAPSHOT_BYTES_AUTOMATIC
+            ? 64 << 20
+            : replica.snapshotBytes();
+    long batches = (threshold + core.retainBytesMax()) / batchBytes;
     return waiting
         + unanswered
         + store.cacheBytesMax()

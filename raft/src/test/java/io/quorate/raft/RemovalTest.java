@@ -4,10 +4,15 @@ import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.core.time.Timers;
 import io.quorate.raft.membership.MembershipChange;
+import io.quorate.raft.session.SessionClient;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +48,18 @@ final class RemovalTest {
       group.change(new MembershipChange.AddLearner(id));
       await("it reads again")
           .until(() -> node.read(() -> true).exceptionally(refused -> false).join());
+    }
+  }
+
+  @Test
+  void a_session_on_a_removed_node_is_not_retried() {
+    try (Timers timers = Timers.system("retries")) {
+      assertThat(
+              SessionClient.open(
+                  command -> CompletableFuture.failedFuture(RaftException.Refused.removed()),
+                  timers,
+                  Duration.ofHours(1)))
+          .isCompletedExceptionally();
     }
   }
 }

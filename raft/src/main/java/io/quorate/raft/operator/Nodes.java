@@ -9,7 +9,6 @@ import io.quorate.raft.transport.grpc.OperatorPort;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +78,15 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
   }
 
   NodeReport report(int group, long node, @Nullable PeerAddress address) {
-    return report(group, node, address, new HashMap<>());
+    return requireNonNull(askForReport(group, node, address).node());
+  }
+
+  private Reply askForReport(int group, long node, @Nullable PeerAddress address) {
+    return call(
+        node,
+        address,
+        new Request(Request.Command.REPORT, group, 0, null, false, 1, null, List.of()),
+        ANSWER_TIME);
   }
 
   /**
@@ -87,12 +94,7 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
    */
   private NodeReport report(
       int group, long node, @Nullable PeerAddress address, Map<String, HealthNote> notes) {
-    Reply reply =
-        call(
-            node,
-            address,
-            new Request(Request.Command.REPORT, group, 0, null, false, 1, null, List.of()),
-            ANSWER_TIME);
+    Reply reply = askForReport(group, node, address);
     HealthNote note = HealthNote.parse(reply.text());
     notes.put(NodeReport.text(node), note);
     if (note.isForeignTo(health(group))) {

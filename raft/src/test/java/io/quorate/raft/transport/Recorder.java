@@ -30,6 +30,9 @@ public final class Recorder implements Receiver {
   /** What came. */
   public final BlockingQueue<Received> received = new LinkedBlockingQueue<>();
 
+  /** The stamps of the messages for groups above 100, in order. */
+  public final BlockingQueue<Long> stamps = new LinkedBlockingQueue<>();
+
   /** What came about starts. */
   public final BlockingQueue<Started> starts = new LinkedBlockingQueue<>();
 
@@ -52,6 +55,14 @@ public final class Recorder implements Receiver {
   @Override
   public boolean receive(int group, long from, Message message) {
     return room.test(message) && received.add(new Received(group, from, message));
+  }
+
+  @Override
+  public boolean receive(int group, long from, Message message, long stamp) {
+    if (group > 100) {
+      stamps.add(stamp);
+    }
+    return receive(group, from, message);
   }
 
   @Override

@@ -383,4 +383,12 @@ public abstract class TransportContract {
     stop.complete(null);
     sending.get();
   }
+
+  @Test
+  void each_message_arrives_with_its_own_stamp() throws Exception {
+    reached();
+    List<Long> stamps = List.of(7L, 7L, 0L, -3L, 7L);
+    stamps.forEach(stamp -> one.send(101, 2, heartbeat(1), stamp));
+    await().untilAsserted(() -> assertThat(second.stamps).containsExactlyElementsOf(stamps));
+  }
 }

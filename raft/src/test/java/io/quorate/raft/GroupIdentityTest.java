@@ -1,0 +1,77 @@
+package io.quorate.raft;
+
+import static io.quorate.raft.Group.get;
+import static io.quorate.testsupport.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.raft.membership.Membership;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Directories of two groups with equal memberships, and of a group from before identities. */
+@Timeout(300)
+class GroupIdentityTest {
+  private static void awaitOneIdentity(Group group) {
+    await()
+        .until(
+            () ->
+                group.nodes.values().stream()
+                    .map(node -> get(node.health()).identity())
+                    .collect(Collectors.toSet()),
+            all -> all.size() == 1 && !all.contains(""));
+  }
+
+  private static void fill(Path directory, String word) {
+    try (Group group = Group.of(directory, 1, 2, 3)) {
+      group.put(word);
+      group.settled(1);
+      awaitOneIdentity(group);
+    }
+  }
+
+  @Test
+  void node_of_another_group_is_refused_until_it_is_emptied(@TempDir Path files) throws Exception {
+    fill(files.resolve("home"), "tea");
+    fill(files.resolve("other"), "coffee");
+    Path third = files.resolve("home/node-3");
+    Files.move(third, files.resolve("lost"));
+    Files.move(files.resolve("other/node-3"), third);
+    try (Group group = Group.of(files.resolve("home"), 1, 2, 3)) {
+      long lastIndex = get(group.node(3).status()).lastIndex();
+      group.put("milk");
+      await().until(() -> get(group.node(3).health()).foreignPeers().equals(Set.of(1L, 2L)));
+      assertThat(get(group.node(3).status()).lastIndex()).isEqualTo(lastIndex);
+      assertThat(group.words(3).words()).isEmpty();
+
+      group.stop(3);
+      Files.move(third, files.resolve("foreign"));
+      group.start(3, Membership.NONE);
+      assertThat(group.settled(2)).containsEntry(3L, List.of("tea", "milk"));
+      awaitOneIdentity(group);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void nodes_with_entries_but_no_identity_agree_on_one(int nodesWithout, @TempDir Path files)
+      throws Exception {
+    fill(files, "tea");
+    for (int id = 1; id <= nodesWithout; id++) {
+      Files.delete(files.resolve("node-" + id + "/snapshots-0/identity"));
+    }
+    try (Group group = Group.of(files, 1, 2, 3)) {
+      group.node(1).campaign();
+      awaitOneIdentity(group);
+      group.put("milk");
+      assertThat(group.settled(2).values()).containsOnly(List.of("tea", "milk"));
+    }
+  }
+}
