@@ -383,6 +383,18 @@ public final class RaftCore {
   }
 
   /**
+   * Advances the commit index to an entry that was applied before a restart, if the log contains
+   * it.
+   */
+  public void wasApplied(long index, long term, long nowNanos, Effects out) {
+    begin(nowNanos, out);
+    if (index > state.commitIndex && state.log.matches(index, term)) {
+      state.commitTo(index);
+      end();
+    }
+  }
+
+  /**
    * Sets whether the disk has space for new commands. A node whose disk is full leaves leadership
    * to other nodes.
    */

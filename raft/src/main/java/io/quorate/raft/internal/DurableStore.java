@@ -114,6 +114,11 @@ public final class DurableStore implements StateMachine {
     identity = stamp;
   }
 
+  /** Returns whether the store is tied to this identity, or to none. */
+  public boolean mayBelongTo(long stamp) {
+    return identity == IdentityStamp.ABSENT || identity == IdentityStamp.finalized(stamp);
+  }
+
   private byte[] encode(long index, long term) {
     return ByteBuffer.allocate(POSITION_BYTES)
         .put(VERSION)

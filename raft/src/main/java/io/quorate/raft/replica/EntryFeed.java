@@ -64,6 +64,17 @@ final class EntryFeed {
     unconfirmed = store;
   }
 
+  /**
+   * Lets the core know that a durable machine's entries are committed. A new leader could otherwise
+   * deadlock: it may need a follower to commit anything, and that follower a snapshot of committed
+   * state.
+   */
+  void confirm(long stamp, long now) {
+    if (unconfirmed != null && unconfirmed.mayBelongTo(stamp)) {
+      core.wasApplied(handedIndex, unconfirmed.openedTerm(), now, effects);
+    }
+  }
+
   void committed(long index) {
     wantedIndex = index;
     if (unconfirmed == null) {

@@ -194,6 +194,7 @@ public final class Replica {
   /** Fires the timers that are due. Call it every few milliseconds. */
   public void tick() {
     core.room(store.hasRoom());
+    guarded(() -> feed.confirm(identity.stamp(), ticker.nanos()));
     if (stopped == null) {
       watch.tick(
           ticker.nanos(), feed.wantedIndex(), feed.backlogBytes() > 4 * config.applyBytesMax());
