@@ -147,12 +147,7 @@ public final class Bench {
               boolean quick,
               Duration budget,
               List<Path> jars) ->
-          against(
-              benchmark.name().equals(Gateways.BENCHMARK.name())
-                  ? TwoVersions.ofServers(Gateways.onClassPath(), jars)
-                  : TwoVersions.of(SagaReplicas.addTo(benchmark, jars, progress), jars),
-              quick,
-              budget);
+          against(pairs(benchmark, jars), quick, budget);
       case CommandLine.CountForces(Benchmark benchmark) ->
           withForks(
               benchmark,
@@ -179,6 +174,15 @@ public final class Bench {
               ? GatewayNeeds.added(report, benchmark, measured.rounds(), work, progress)
               : report;
         });
+  }
+
+  private Benchmark pairs(Benchmark benchmark, List<Path> jars) throws IOException {
+    if (benchmark.equals(Gateways.BENCHMARK)) {
+      return TwoVersions.ofServers(Gateways.onClassPath(), jars);
+    }
+    return benchmark.equals(RaftGroups.BENCHMARK)
+        ? TwoVersions.ofProposals(benchmark, jars)
+        : TwoVersions.of(SagaReplicas.addTo(benchmark, jars, progress), jars);
   }
 
   private Report against(Benchmark pairs, boolean quick, Duration budget) throws Exception {

@@ -81,7 +81,7 @@ sealed interface CommandLine {
   record Against(Benchmark benchmark, boolean quick, Duration budget, List<Path> jars)
       implements Measurement {
     /** The benchmarks whose subjects can run with other jars. */
-    private static final List<String> NAMES = List.of("saga", "tx", "wal", "gateway");
+    private static final List<String> NAMES = List.of("saga", "tx", "wal", "raft", "gateway");
 
     static Against of(Order order, String folder) {
       if (!(order instanceof Compare compare) || !NAMES.contains(compare.benchmark().name())) {

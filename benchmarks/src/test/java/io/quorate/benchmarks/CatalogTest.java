@@ -12,6 +12,7 @@ import io.quorate.benchmarks.overload.ScenarioReport;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.Schedule;
 import io.quorate.benchmarks.run.SubjectSpec;
+import io.quorate.benchmarks.run.TwoVersions;
 import io.quorate.benchmarks.subjects.GatewayProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -143,6 +144,18 @@ final class CatalogTest {
   }
 
   @Test
+  void raft_is_compared_with_other_jars_at_three_loads_within_four_minutes() {
+    Benchmark pairs = TwoVersions.ofProposals(RaftGroups.BENCHMARK, List.of(Path.of("other.jar")));
+    Schedule full = pairs.schedule(false);
+
+    assertThat(pairs.subjects())
+        .extracting(SubjectSpec::name)
+        .containsExactly("Quorate raft", "Quorate raft, other jars");
+    assertThat(full.loads()).extracting(Load::inFlight).containsExactly(1, 64, 1024);
+    assertThat(TwoVersions.within(pairs, false, Duration.ofMinutes(4))).isEqualTo(full);
+  }
+
+  @Test
   void a_pattern_that_selects_nothing_is_refused_with_all_names() {
     assertThatThrownBy(() -> parse("jmh", "NoSuch"))
         .isInstanceOf(IllegalArgumentException.class)
@@ -160,7 +173,8 @@ final class CatalogTest {
           saga wal           | arguments: [saga, wal] (expected: at most 1)
           jmh a b            | arguments: [jmh, a, b] (expected: at most 2)
           saga --fast        | --fast: unknown option
-          raft --against=.   | --against=. (expected: with one of saga, tx, wal, gateway)
+          etcd --against=.   | --against=. (expected: with one of saga, tx, wal, raft, gateway)
+          raft --against=.   | --against=. (expected: a folder with quorate-*.jar)
           tx --against=.     | --against=. (expected: a folder with quorate-*.jar)
           tx --against=none  | --against=none (expected: a folder with quorate-*.jar)
           tx --against=. --against=a | arguments: [tx, --against=., --against=a] (expected: --against once)

@@ -96,6 +96,22 @@ public final class TwoVersions {
     return of(benchmark, jars, Figure.SERVER_CPU, serverSchedule(30), serverSchedule(3));
   }
 
+  /** Like {@link #of}, for Raft groups with 1, 64 and 1,024 proposals of 16 bytes in flight. */
+  public static Benchmark ofProposals(Benchmark benchmark, List<Path> jars) {
+    return of(benchmark, jars, Figure.THROUGHPUT, proposalSchedule(FULL), proposalSchedule(QUICK));
+  }
+
+  private static Schedule proposalSchedule(Schedule base) {
+    return new Schedule(
+        base.rounds(),
+        List.of(Load.window(1, 16), Load.window(64, 16), Load.window(1024, 16)),
+        base.turns(),
+        base.firstWarmup(),
+        Duration.ofMillis(100),
+        Duration.ofMillis(300),
+        base.budget());
+  }
+
   private static Schedule serverSchedule(int rounds) {
     return new Schedule(
         rounds,

@@ -40,6 +40,8 @@ public final class TurnsMain {
       parent.println(READY);
       for (String load = orders.readLine(); load != null; load = orders.readLine()) {
         Sample sample = generator.measure(Load.parse(load), measure.warmup(), measure.measured());
+        // Raft followers must not catch up during the other process's turn.
+        generator.requireAllApplied();
         parent.println(ForkMain.SAMPLE + sample.encoded());
       }
     }
