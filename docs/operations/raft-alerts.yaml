@@ -79,6 +79,20 @@ groups:
         annotations:
           summary: "A state machine is falling behind the committed log."
           description: "Make commands cheaper to apply, or spread them across more groups."
+      - alert: RaftStateMachineStalled
+        expr: quorate_raft_apply_stall_seconds > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A state machine's thread is making no progress."
+          description: "Find the cause in the stack of the raft.machine.stalled log line, or restart the node."
+      - alert: RaftForeignPeer
+        expr: quorate_raft_peers_foreign > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A member has the history of another group and is refused."
+          description: "Run quorate raft status, and decide which history to keep before deleting any data."
       - alert: RaftSnapshotsFail
         expr: increase(quorate_raft_snapshot_duration_seconds_count{quorate_raft_snapshot_operation="take",error_type!=""}[30m]) > 0
         for: 1m

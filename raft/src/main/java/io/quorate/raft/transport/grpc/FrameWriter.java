@@ -14,8 +14,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Many messages of all groups as one gRPC message, in version 1 of the wire format, all numbers
- * big-endian:
+ * Many messages of all groups as one gRPC message, all numbers big-endian:
  *
  * <pre>
  *   offset  bytes
@@ -25,6 +24,10 @@ import java.util.zip.CRC32C;
  *        4      2    group
  *        6      .    the message, in the format of {@link MessageCodec}
  * </pre>
+ *
+ * <p>Since version 3 of the wire format, a message may be preceded by the length 0 and an 8-byte
+ * {@linkplain #stamp(long) identity stamp}, which applies until the next stamp or the end of the
+ * frame.
  *
  * <p>Reused for each frame of a stream, because gRPC copies the bytes during the call. Small fields
  * are encoded into one array that is reused; the commands of batches are not copied before. Not

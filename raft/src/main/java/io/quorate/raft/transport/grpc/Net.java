@@ -55,7 +55,10 @@ final class Net {
 
   private final ReentrantLock making = new ReentrantLock();
   private final ThreadPoolExecutor disk;
+
+  /** One executor for the DNS lookups of each host, so that a slow name delays no other peer. */
   private final Map<String, ThreadPoolExecutor> lookups = new ConcurrentHashMap<>();
+
   private final Set<ManagedChannel> channels = ConcurrentHashMap.newKeySet();
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;

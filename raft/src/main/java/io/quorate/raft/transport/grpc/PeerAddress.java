@@ -8,7 +8,9 @@ import java.util.regex.Pattern;
 /**
  * The address on which a node listens.
  *
- * @param host a host name or an IP address; names are resolved again for each new connection
+ * @param host a host name or an IP address. Each new connection looks the name up through the JVM's
+ *     DNS cache, so a changed address is used only after {@code networkaddress.cache.ttl}, by
+ *     default 30 s
  * @param port 1 to 65535, or, for a bind address only, 0 to listen on any free port
  */
 public record PeerAddress(String host, int port) {

@@ -18,6 +18,9 @@ import java.nio.ByteBuffer;
  *   Snapshot   see {@link SnapshotWire}
  *   Alive      empty -> empty, answered at once; a probe of the connection
  * </pre>
+ *
+ * <p>Version 2 adds the messages of the start handshake, and version 3 adds identity stamps to
+ * frames.
  */
 final class Wire {
   static final String SERVICE = "quorate.raft.Transport";
