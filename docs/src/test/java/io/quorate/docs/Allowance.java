@@ -20,6 +20,18 @@ record Allowance(String rule, String where, String why) {
               "io.quorate.benchmarks.jmh.GatewayBenchmark",
               "measures the path matcher and the transcoder, which have no public API"),
           new Allowance(
+              "internals",
+              "io.quorate.gateway.internal.config.RouteFields",
+              "a file has one syntax for durations, inside and outside its policies"),
+          new Allowance(
+              "internals",
+              "io.quorate.gateway.internal.call.EndpointCalls",
+              "shares the health of endpoints among channels, which applications have no need for"),
+          new Allowance(
+              "internals",
+              "io.quorate.raftsim.node.WatchedMachine",
+              "reads a record that is opaque to applications, to recognize an unfinished restore"),
+          new Allowance(
               "open-classes",
               "testing/testkit/src/main/java/io/quorate/testkit/log/TransactionLogContract.java",
               "a contract test is made to be extended by authors of other logs"),

@@ -17,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -77,14 +79,7 @@ class BrokenEndpointTest {
           route.setFault(fault);
         }
       }
-      Map<String, List<CompletableFuture<Integer>>> sent = new HashMap<>();
-      long start = System.nanoTime();
-      for (int i = 0; i < 2_200; i++) {
-        TimeUnit.NANOSECONDS.sleep(start + i * 10_000_000L - System.nanoTime());
-        routes.forEach(
-            (name, route) ->
-                sent.computeIfAbsent(name, none -> new ArrayList<>()).add(route.post()));
-      }
+      Map<String, List<CompletableFuture<Integer>>> sent = postFor22Seconds(routes);
       for (var each : routes.entrySet()) {
         long succeeded =
             requireNonNull(sent.get(each.getKey())).stream()
@@ -100,5 +95,21 @@ class BrokenEndpointTest {
     } finally {
       routes.values().forEach(TwoEndpoints::close);
     }
+  }
+
+  private static Map<String, List<CompletableFuture<Integer>>> postFor22Seconds(
+      Map<String, TwoEndpoints> routes) {
+    Map<String, List<CompletableFuture<Integer>>> sent = new HashMap<>();
+    Runnable postToAll =
+        () ->
+            routes.forEach(
+                (name, route) ->
+                    sent.computeIfAbsent(name, none -> new ArrayList<>()).add(route.post()));
+    try (ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor()) {
+      for (int i = 0; i < 2_200; i++) {
+        var unused = pace.schedule(postToAll, 10L * i, TimeUnit.MILLISECONDS);
+      }
+    }
+    return sent;
   }
 }

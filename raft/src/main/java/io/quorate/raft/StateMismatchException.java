@@ -12,7 +12,8 @@ public final class StateMismatchException extends IllegalStateException {
     super(
         "state machine: "
             + mismatch
-            + "; mount the store that belongs to this node or, if a majority of the group is intact,"
-            + " delete both the store and the node's directory, and the leader repairs the node");
+            + "; mount the store that belongs to this node or, if a majority of the group is"
+            + " intact, delete both the store and the node's directory, and the leader repairs the"
+            + " node");
   }
 }

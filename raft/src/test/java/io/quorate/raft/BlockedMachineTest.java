@@ -42,6 +42,19 @@ class BlockedMachineTest {
   }
 
   @Test
+  void forwarded_result_does_not_wait_for_a_blocked_follower(@TempDir Path files) {
+    try (Group group = Group.of(files, 1, 2, 3)) {
+      group.put("tea");
+      RaftNode blocked = group.follower();
+      blocked.execute(gate::acquireUninterruptibly);
+      await()
+          .ignoreExceptionsInstanceOf(RaftException.class)
+          .until(() -> get(blocked.propose(Group.bytes("milk"))).length == Integer.BYTES);
+      gate.release();
+    }
+  }
+
+  @Test
   void leader_is_ready_only_after_the_commands_of_earlier_terms(@TempDir Path files) {
     try (Group group = Group.of(files, 1)) {
       group.put("tea");

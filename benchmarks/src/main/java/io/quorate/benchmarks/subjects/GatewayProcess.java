@@ -152,13 +152,13 @@ public enum GatewayProcess {
     return Files.writeString(
         directory.resolve("gateway.yaml"),
         """
-              listen: 127.0.0.1:%d
-              status: 127.0.0.1:0
-              services:
-                - name: bench.Greeter
-                  to: dns:///127.0.0.1:%d
-                  policy: timeout=5s, limitMin=1000
-              """
+        listen: 127.0.0.1:%d
+        status: 127.0.0.1:0
+        services:
+          - name: bench.Greeter
+            to: dns:///127.0.0.1:%d
+            policy: timeout=5s, limitMin=1000
+        """
             .formatted(listen, service));
   }
 
@@ -166,12 +166,12 @@ public enum GatewayProcess {
     return Files.writeString(
         directory.resolve("gateway.yaml"),
         """
-              listen: 127.0.0.1:%d
-              status: 127.0.0.1:0
-              routes:
-                - name: web
-                  to: http://127.0.0.1:%d
-              """
+        listen: 127.0.0.1:%d
+        status: 127.0.0.1:0
+        routes:
+          - name: web
+            to: http://127.0.0.1:%d
+        """
             .formatted(listen, service));
   }
 

@@ -40,6 +40,7 @@ public final class GroupRunner {
   private final long proposalBytesMax;
   private final Executor machine;
   private final Queue<Proposal> proposals = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
   private final AtomicLong proposalBytes = new AtomicLong();
   private final AtomicBoolean proposalsAsked = new AtomicBoolean();
   private final AtomicLong inboxBytes = new AtomicLong();
@@ -102,9 +103,16 @@ public final class GroupRunner {
       if (replica().isBehind()) {
         Thread.startVirtualThread(task);
       } else {
-        machine.execute(task);
+        results.add(task);
+        machine.execute(() -> drainResults(Runnable::run));
       }
     };
+  }
+
+  private void drainResults(Executor to) {
+    for (Runnable next = results.poll(); next != null; next = results.poll()) {
+      to.execute(next);
+    }
   }
 
   /** Sets the replica; on the loop. */
@@ -245,6 +253,9 @@ public final class GroupRunner {
       stirred = true;
       tickNanos = ticker.nanos();
       replica.tick();
+      if (replica.isBehind()) {
+        drainResults(Thread::startVirtualThread);
+      }
     }
   }
 

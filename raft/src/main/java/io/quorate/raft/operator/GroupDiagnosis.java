@@ -24,7 +24,8 @@ record GroupDiagnosis(
     Map<String, String> failures,
     Map<String, HealthNote> notes) {
   static final String FOREIGN =
-      "has the history of another group, and is refused: decide which history to keep; on the nodes of the other, delete the group's data and join with Membership.NONE";
+      "has the history of another group, and is refused: decide which history to keep; on the nodes"
+          + " of the other, delete the group's data and join with Membership.NONE";
 
   private static final long SLOW_DISK_MILLIS = 1_000;
   private static final long LAG_MAX = 10_000;

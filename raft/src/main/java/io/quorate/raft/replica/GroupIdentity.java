@@ -106,8 +106,9 @@ final class GroupIdentity {
     snapshotSenders.remove(from);
     if (foreign.add(from)) {
       LOG.error(
-          "raft.peer.foreign node={} group={} identity={} peer={} peerIdentity={}: the two have unrelated histories. Decide which"
-              + " one to keep; on the nodes of the other, delete the group's data and join with Membership.NONE",
+          "raft.peer.foreign node={} group={} identity={} peer={} peerIdentity={}: the two have"
+              + " unrelated histories. Decide which one to keep; on the nodes of the other, delete"
+              + " the group's data and join with Membership.NONE",
           config.core().self(),
           config.group(),
           IdentityStamp.text(stamp),

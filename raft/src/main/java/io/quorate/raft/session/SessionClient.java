@@ -224,6 +224,14 @@ public final class SessionClient {
       var unused = proposer.apply(command).whenComplete(this::over);
     }
 
+    private void retry() {
+      try {
+        attempt();
+      } catch (RuntimeException e) {
+        end(e);
+      }
+    }
+
     private void over(byte @Nullable [] reply, @Nullable Throwable failure) {
       if (reply != null) {
         result.complete(new Known(reply, inDoubt));
@@ -241,7 +249,7 @@ public final class SessionClient {
         return;
       }
       try {
-        timers.after(pause, this::attempt);
+        timers.after(pause, this::retry);
       } catch (IllegalStateException closed) {
         end(cause);
       }

@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,7 @@ public final class SnapshotStore {
   /** The entry up to which a durable state machine needs no log; stored as a snapshot's header. */
   private volatile @Nullable SnapshotMark checkpoint;
 
+  private final Set<Long> unverified = ConcurrentHashMap.newKeySet();
   private final ClosableDisk disk;
   private final int chunkBytes;
 
@@ -134,6 +137,8 @@ public final class SnapshotStore {
       SnapshotMark contained = checkpoint;
       if (contained == null || reader.mark().index() > contained.index()) {
         reader.verify();
+      } else {
+        unverified.add(reader.mark().index());
       }
       whole.add(reader.mark());
       return true;
@@ -157,6 +162,11 @@ public final class SnapshotStore {
   public Optional<SnapshotMark> latest() {
     List<SnapshotMark> now = marks;
     return now.isEmpty() ? Optional.empty() : Optional.of(now.getLast());
+  }
+
+  /** Returns whether this process has written or verified a snapshot. */
+  boolean isVerified(SnapshotMark mark) {
+    return !unverified.contains(mark.index());
   }
 
   SmallFile file(String name) {
@@ -345,6 +355,7 @@ public final class SnapshotStore {
       List<SnapshotMark> more = new ArrayList<>(marks);
       more.removeIf(each -> isSame(each, mark));
       more.add(mark);
+      unverified.remove(mark.index());
       more.sort(Comparator.comparingLong(SnapshotMark::index));
       marks = List.copyOf(more);
       deleteOld(mark);

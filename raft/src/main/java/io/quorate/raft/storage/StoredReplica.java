@@ -217,7 +217,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
 
   @Override
   public Outgoing outgoing(long minimumIndex) throws IOException {
-    SnapshotMark latest = snapshots.latest().orElse(null);
+    SnapshotMark latest = snapshots.latest().filter(snapshots::isVerified).orElse(null);
     if (latest == null || latest.index() < minimumIndex) {
       throw new IOException(
           "no snapshot up to entry %d (there is %s)".formatted(minimumIndex, latest));

@@ -69,7 +69,9 @@ public record GatewayFile(
         && http.stream().anyMatch(route -> !route.hosts().contains(HttpRoute.ANY))) {
       warnings.add(
           fields.required("proxies").place()
-              + "proxies: no trust, so a forwarded host selects the route, and clients can choose it unless the proxy replaces it (expected: what the proxy sets, such as trust: [proto])");
+              + "proxies: no trust, so a forwarded host selects the route, and clients can choose"
+              + " it unless the proxy replaces it (expected: what the proxy sets, such as trust:"
+              + " [proto])");
     }
     return new GatewayFile(
         edge,

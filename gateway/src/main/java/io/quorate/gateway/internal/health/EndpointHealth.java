@@ -5,6 +5,7 @@ import io.quorate.core.time.Ticker;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,15 +27,15 @@ public final class EndpointHealth {
   private static final long PROBE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
   /** The endpoints of a target share its lock, so that the last two cannot both be ejected. */
-  public record Group(String target, Ticker ticker, Object lock) {
+  public record Group(String target, Ticker ticker, ReentrantLock lock) {
     /** Creates the group of a target. */
     public Group(String target, Ticker ticker) {
-      this(target, ticker, new Object());
+      this(target, ticker, new ReentrantLock());
     }
   }
 
   private final Group group;
-  private final Object lock;
+  private final ReentrantLock lock;
   private final SocketAddress address;
 
   /** When a request last succeeded. */
@@ -76,7 +77,8 @@ public final class EndpointHealth {
     if (!isEjected) {
       return true;
     }
-    synchronized (lock) {
+    lock.lock();
+    try {
       long now = nanos();
       if (now - probeDueNanos < 0) {
         return false;
@@ -84,6 +86,8 @@ public final class EndpointHealth {
       probe = visit;
       probeDueNanos = now + PROBE_NANOS_MAX;
       return true;
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -92,7 +96,8 @@ public final class EndpointHealth {
     if (failures == 0 && !isEjected) {
       return;
     }
-    synchronized (lock) {
+    lock.lock();
+    try {
       if (isEjected && !visit.wasEjected()) {
         return; // A request from before the ejection proves nothing.
       }
@@ -105,6 +110,8 @@ public final class EndpointHealth {
       isEjected = false;
       failures = 0;
       probe = null;
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -115,7 +122,8 @@ public final class EndpointHealth {
   }
 
   void failed(Visit visit) {
-    synchronized (lock) {
+    lock.lock();
+    try {
       if (visit.equals(probe)) {
         backOff(Math.min(2 * backoffNanos, BACKOFF_MAX_NANOS));
       } else if (!isEjected) {
@@ -124,6 +132,8 @@ public final class EndpointHealth {
           eject(visit);
         }
       }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -132,10 +142,13 @@ public final class EndpointHealth {
    * and move on if they cannot connect.
    */
   void unreachable(Visit visit) {
-    synchronized (lock) {
+    lock.lock();
+    try {
       if (!isEjected || visit.equals(probe)) {
         eject(visit);
       }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -159,10 +172,13 @@ public final class EndpointHealth {
    */
   void released(Visit visit) {
     if (isEjected) {
-      synchronized (lock) {
+      lock.lock();
+      try {
         if (visit.equals(probe)) {
           backOff(backoffNanos);
         }
+      } finally {
+        lock.unlock();
       }
     }
   }

@@ -1,8 +1,8 @@
 package io.quorate.gateway.internal.health;
 
 import io.quorate.resilience.Classification;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -18,7 +18,7 @@ public final class Visits {
   public record Choice<E>(E endpoint, Visit visit) {}
 
   private final BooleanSupplier isClientSlower;
-  private final List<Visit> visits = new ArrayList<>(1);
+  private final List<Visit> visits = new CopyOnWriteArrayList<>();
 
   /** Creates the state of a request whose timeouts may be the client's fault. */
   public Visits(BooleanSupplier isClientSlower) {
@@ -33,8 +33,7 @@ public final class Visits {
    * @param next returns the load balancer's next choice
    * @param all the candidates, including those that the load balancer keeps in reserve
    */
-  public synchronized <E> Choice<E> select(
-      Supplier<E> next, List<E> all, Function<E, EndpointHealth> health) {
+  public <E> Choice<E> select(Supplier<E> next, List<E> all, Function<E, EndpointHealth> health) {
     Function<E, Choice<E>> choose =
         each ->
             new Choice<>(
@@ -76,7 +75,7 @@ public final class Visits {
     return choice;
   }
 
-  private synchronized @Nullable Visit last() {
+  private @Nullable Visit last() {
     return visits.isEmpty() ? null : visits.getLast();
   }
 

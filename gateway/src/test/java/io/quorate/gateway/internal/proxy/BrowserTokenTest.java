@@ -73,22 +73,22 @@ class BrowserTokenTest {
   @CsvSource(
       textBlock =
           """
-      POST, Sec-Fetch-Site: same-origin,                              200
-      GET,  Sec-Fetch-Site: none,                                     200
-      POST, Origin: http://shop.example,                              200
-      POST, Sec-Fetch-Site: cross-site|Origin: https://app.example,   200
-      GET,  Accept: text/event-stream,                                200
-      GET,  Sec-Fetch-Site: cross-site,                               403
-      POST, Sec-Fetch-Site: same-site,                                403
-      POST, Origin: null,                                             403
-      POST, Origin: http://shop.example.test,                         403
-      POST, Origin: http://shop.example:81,                           403
-      GET,  Referer: http://b.test/http://shop.example/,              403
-      POST, Accept: text/html,                                        403
-      GET,  Connection: upgrade|Upgrade: websocket|Origin: http://b,  403
-      GET,  Cookie: token=other,                                      401
-      GET,  Authorization: Bearer other,                              401
-      """)
+          POST, Sec-Fetch-Site: same-origin,                              200
+          GET,  Sec-Fetch-Site: none,                                     200
+          POST, Origin: http://shop.example,                              200
+          POST, Sec-Fetch-Site: cross-site|Origin: https://app.example,   200
+          GET,  Accept: text/event-stream,                                200
+          GET,  Sec-Fetch-Site: cross-site,                               403
+          POST, Sec-Fetch-Site: same-site,                                403
+          POST, Origin: null,                                             403
+          POST, Origin: http://shop.example.test,                         403
+          POST, Origin: http://shop.example:81,                           403
+          GET,  Referer: http://b.test/http://shop.example/,              403
+          POST, Accept: text/html,                                        403
+          GET,  Connection: upgrade|Upgrade: websocket|Origin: http://b,  403
+          GET,  Cookie: token=other,                                      401
+          GET,  Authorization: Bearer other,                              401
+          """)
   void cookie_counts_only_from_a_trusted_source(String method, String headers, int status)
       throws Exception {
     assertThat(site.call(method + " /", "Cookie: xtoken=1; token=" + token, headers).status())
@@ -101,7 +101,8 @@ class BrowserTokenTest {
   @Test
   void claims_replace_the_headers_of_the_client() throws Exception {
     String forged =
-        "X-Name: forged|X_Roles: forged|x.tenant: forged|X-Tenant: forged|Connection: x-name|Authorization: Bearer "
+        "X-Name: forged|X_Roles: forged|x.tenant: forged|X-Tenant: forged|Connection:"
+            + " x-name|Authorization: Bearer "
             + token;
     site.call("GET /", forged);
     assertThat(site.a.requests.take().headers())

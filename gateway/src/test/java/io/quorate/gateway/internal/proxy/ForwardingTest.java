@@ -87,19 +87,19 @@ class ForwardingTest {
   @CsvSource(
       textBlock =
           """
-      /shop, /v2, /shop/cart?a=/b, /v2/cart?a=/b, /v2/done?x#y,                     /shop/done?x#y
-      /shop, /v2, /shop,           /v2,           http://127.0.0.1:PORT/v2/,        http://shop.example/shop/
-      /shop, /v2, /shop/,          /v2/,          http://shop.example:PORT/v2?a,    http://shop.example/shop?a
-      /shop, /v2, /shop?a,         /v2?a,         https://shop.example/v2/a,        https://shop.example/shop/a
-      /shop, /v2, /shop/a%2Fb,     /v2/a%2Fb,     https://login.example/v2/a,       https://login.example/v2/a
-      /shop, /v2, /shop,           /v2,           http://shop.example@b.example/v2, http://shop.example@b.example/v2
-      /shop, /v2, /shop,           /v2,           /v22/a,                           /v22/a
-      /shop, /,   /shop,           /,             /login,                           /shop/login
-      /shop, /,   /shop/a,         /a,            //cdn.example/a,                  //cdn.example/a
-      /shop, /,   /shop/a,         /a,            next,                             next
-      /,     /v2, /,               /v2/,          /v2?a,                            /?a
-      /,     /v2, /a,              /v2/a,         /v2//b.example,                   /.//b.example
-      """)
+          /shop, /v2, /shop/cart?a=/b, /v2/cart?a=/b, /v2/done?x#y,                     /shop/done?x#y
+          /shop, /v2, /shop,           /v2,           http://127.0.0.1:PORT/v2/,        http://shop.example/shop/
+          /shop, /v2, /shop/,          /v2/,          http://shop.example:PORT/v2?a,    http://shop.example/shop?a
+          /shop, /v2, /shop?a,         /v2?a,         https://shop.example/v2/a,        https://shop.example/shop/a
+          /shop, /v2, /shop/a%2Fb,     /v2/a%2Fb,     https://login.example/v2/a,       https://login.example/v2/a
+          /shop, /v2, /shop,           /v2,           http://shop.example@b.example/v2, http://shop.example@b.example/v2
+          /shop, /v2, /shop,           /v2,           /v22/a,                           /v22/a
+          /shop, /,   /shop,           /,             /login,                           /shop/login
+          /shop, /,   /shop/a,         /a,            //cdn.example/a,                  //cdn.example/a
+          /shop, /,   /shop/a,         /a,            next,                             next
+          /,     /v2, /,               /v2/,          /v2?a,                            /?a
+          /,     /v2, /a,              /v2/a,         /v2//b.example,                   /.//b.example
+          """)
   void prefix_is_replaced_in_both_directions(
       String path,
       String replacement,
@@ -159,7 +159,8 @@ class ForwardingTest {
   @Test
   void routes_are_listed_with_their_rules() throws Exception {
     site.route(
-        "to: $A, path: /a, strip_prefix: TRUE, timeout: 1.5s, rules: [{path: /a/b, methods: POST, limit: 5/min}, {path: /a/old, hidden: True}]");
+        "to: $A, path: /a, strip_prefix: TRUE, timeout: 1.5s, rules: [{path: /a/b, methods: POST,"
+            + " limit: 5/min}, {path: /a/old, hidden: True}]");
     assertThat(site.gateway().routes())
         .endsWith(
             "  rule POST /a/b/**: public, limit 5 in 60 s, timeout 1500 ms",

@@ -141,12 +141,12 @@ class SlowClientsTest {
         Files.writeString(
             files.resolve("gateway.yaml"),
             """
-        listen: 127.0.0.1:%d
-        status: 127.0.0.1:%d
-        limits: {idle: 15min}
-        services: [{name: shop.Shop, to: '127.0.0.1:%d', timeout: none, heartbeat: 1h}]
-        routes: [{name: web, to: '%s', timeout: none}]
-        """
+            listen: 127.0.0.1:%d
+            status: 127.0.0.1:%d
+            limits: {idle: 15min}
+            services: [{name: shop.Shop, to: '127.0.0.1:%d', timeout: none, heartbeat: 1h}]
+            routes: [{name: web, to: '%s', timeout: none}]
+            """
                 .formatted(port, statusPort, service.getPort(), web.url()));
     List<Wire> clients = new ArrayList<>();
     try (web;
@@ -163,14 +163,7 @@ class SlowClientsTest {
       for (int i = 0; i < CLIENTS; i++) {
         clients.add(get(port, path));
       }
-      Map<Wire, Wire.Message> admitted = new LinkedHashMap<>();
-      for (Wire each : clients) {
-        Wire.Message head = each.head();
-        assertThat(head.status()).isIn(200, 503);
-        if (head.status() == 200) {
-          admitted.put(each, head);
-        }
-      }
+      Map<Wire, Wire.Message> admitted = admitted(clients);
       AtomicReference<Double> used = new AtomicReference<>(-1.0);
       await()
           .pollInterval(Duration.ofSeconds(2))
@@ -196,5 +189,17 @@ class SlowClientsTest {
       service.shutdownNow();
       Files.readAllLines(log).stream().limit(40).forEach(System.out::println);
     }
+  }
+
+  private static Map<Wire, Wire.Message> admitted(List<Wire> clients) throws IOException {
+    Map<Wire, Wire.Message> admitted = new LinkedHashMap<>();
+    for (Wire each : clients) {
+      Wire.Message head = each.head();
+      assertThat(head.status()).isIn(200, 503);
+      if (head.status() == 200) {
+        admitted.put(each, head);
+      }
+    }
+    return admitted;
   }
 }
