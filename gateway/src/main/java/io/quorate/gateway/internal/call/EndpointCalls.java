@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -156,8 +157,17 @@ public final class EndpointCalls implements ClientInterceptor {
 
     private Consumer<Visit> outcomeOf(Status status) {
       boolean isExpired = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-      if (status.getCode() == Status.Code.CANCELLED
-          || (isExpired && clientDeadline != null && clientDeadline.deadline().isExpired())) {
+      if (status.getCause() instanceof TimeoutException
+          && status.getCode() == Status.Code.CANCELLED) {
+        return Visit::timedOut; // The idle timeout.
+      }
+      boolean isCancelled = status.getCode() == Status.Code.CANCELLED;
+      if ((isExpired || isCancelled)
+          && clientDeadline != null
+          && clientDeadline.deadline().isExpired()) {
+        return mayBeQuiet ? Visit::release : Visit::missedDeadline;
+      }
+      if (isCancelled) {
         return mayBeQuiet ? Visit::release : Visit::abandoned;
       }
       return isExpired ? Visit::timedOut : isServerError(status) ? Visit::failed : Visit::succeeded;

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -166,7 +167,9 @@ final class Relay extends ClientCall.Listener<byte[]>
     fail(
         exchange.isWaitingForBody() && !hasResponse
             ? slowBody().getStatus()
-            : Status.DEADLINE_EXCEEDED.withDescription("the route's idle timeout has passed"),
+            : Status.DEADLINE_EXCEEDED
+                .withDescription("the route's idle timeout has passed")
+                .withCause(new TimeoutException()),
         null);
   }
 
@@ -228,7 +231,7 @@ final class Relay extends ClientCall.Listener<byte[]>
     // First: a call may report its cancellation at once, which is not what the client is to hear.
     end(status, trailers == null ? new Metadata() : trailers);
     if (call != null) {
-      call.cancel("ended by the gateway: " + status.getCode(), null);
+      call.cancel("ended by the gateway: " + status.getCode(), status.getCause());
     }
   }
 

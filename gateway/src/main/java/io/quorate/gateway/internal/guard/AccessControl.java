@@ -184,8 +184,12 @@ public final class AccessControl {
     if (limiter == null) {
       return;
     }
-    RateLimitDecision decision =
-        limiter.decide(caller == null ? address(exchange.client()) : caller.name(), 1);
+    String bucket = caller == null ? address(exchange.client()) : caller.name();
+    // A forwarded preflight must not use up the limit of the request that it announces.
+    boolean isPreflight =
+        exchange.method().equals("OPTIONS")
+            && exchange.request().contains("access-control-request-method");
+    RateLimitDecision decision = limiter.decide(isPreflight ? "preflight " + bucket : bucket, 1);
     if (!decision.isAllowed()) {
       Rate rate = rules.limit().orElseThrow().rate();
       String why = "more than %d calls in %d s".formatted(rate.calls(), rate.period().toSeconds());

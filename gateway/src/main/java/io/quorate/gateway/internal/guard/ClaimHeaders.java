@@ -62,12 +62,13 @@ public record ClaimHeaders(Map<Metadata.Key<String>, String> claims) {
 
   /** A dot leads into a nested object, unless a claim has that very name, as URLs do. */
   private static @Nullable Object find(Map<?, ?> object, String name) {
-    int dot = name.indexOf('.');
-    return !object.containsKey(name)
-            && dot > 0
-            && object.get(name.substring(0, dot)) instanceof Map<?, ?> nested
-        ? find(nested, name.substring(dot + 1))
-        : object.get(name);
+    Object found = object.get(name);
+    for (int dot = name.indexOf('.'); found == null && dot > 0; dot = name.indexOf('.', dot + 1)) {
+      if (object.get(name.substring(0, dot)) instanceof Map<?, ?> nested) {
+        found = find(nested, name.substring(dot + 1));
+      }
+    }
+    return found;
   }
 
   private static boolean isScalar(@Nullable Object value) {

@@ -84,10 +84,19 @@ public final class Visit {
    * so.
    */
   public void abandoned() {
+    gaveUp(PATIENCE_NANOS_MIN);
+  }
+
+  /** Reports that the client's own deadline has passed, which it expected the service to meet. */
+  public void missedDeadline() {
+    gaveUp(PATIENCE_NANOS_MIN / 10);
+  }
+
+  private void gaveUp(long nanosMin) {
     if (isCounted.get()) {
       return;
     }
-    if (endpoint.nanos() - begunNanos >= PATIENCE_NANOS_MIN) {
+    if (endpoint.nanos() - begunNanos >= nanosMin) {
       timedOut();
     } else {
       release();

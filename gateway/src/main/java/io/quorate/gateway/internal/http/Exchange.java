@@ -326,19 +326,21 @@ public abstract sealed class Exchange implements Response permits Http1Exchange,
 
   @Override
   public void data(ByteBuf data, boolean isEnd) {
-    isHandlerDone |= isEnd;
+    if (isEnd) {
+      handlerDone();
+    }
     response.data(data, isEnd);
   }
 
   @Override
   public void trailers(Http2Headers trailers) {
-    isHandlerDone = true;
+    handlerDone();
     response.trailers(trailers);
   }
 
   @Override
   public void reset() {
-    isHandlerDone = true;
+    handlerDone();
     response.reset();
   }
 
@@ -388,7 +390,7 @@ public abstract sealed class Exchange implements Response permits Http1Exchange,
 
   void completeRequest() {
     isRequestComplete = true;
-    waits.waitFor(false);
+    waits.complete();
   }
 
   /** Applies the protocol's flow control to bytes that have been consumed. */
@@ -407,6 +409,14 @@ public abstract sealed class Exchange implements Response permits Http1Exchange,
     unsent.unreserve();
     onCancel.run();
     listener.onCancel();
+  }
+
+  /**
+   * The listener may hold whole messages, which must not stay in memory while a slow client reads.
+   */
+  private void handlerDone() {
+    isHandlerDone = true;
+    listener = Listener.ANSWERED;
   }
 
   void cancelUnlessDone() {

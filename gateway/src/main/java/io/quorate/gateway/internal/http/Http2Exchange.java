@@ -92,7 +92,7 @@ final class Http2Exchange extends Exchange {
     }
     int before = window;
     window = owner.encoder().flowController().windowSize(stream);
-    boolean isWaiting = isResponseComplete || !isWritable();
+    boolean isWaiting = isResponseComplete || !unsent.isEmpty();
     if (unread.tick(isWaiting && window == before)) {
       giveUp();
     } else if (body.tick(isWaitingForBody())) {
@@ -131,7 +131,7 @@ final class Http2Exchange extends Exchange {
 
   @Override
   public void interim(Http2Headers headers) {
-    if (!hasResponseBegun) {
+    if (!hasResponseBegun && context.channel().isWritable()) {
       writeHeaders(headers, false);
     }
   }
@@ -194,9 +194,9 @@ final class Http2Exchange extends Exchange {
 
   @Override
   public boolean isWritable() {
-    return !isResponseComplete
-        && unsent.hasRoom()
-        && owner.encoder().flowController().isWritable(stream);
+    // Netty's own answer counts the queues of all streams, so one stalled stream would stop the
+    // others.
+    return !isResponseComplete && unsent.hasRoom();
   }
 
   @Override

@@ -136,16 +136,6 @@ final class Http2Handler extends Http2ConnectionHandler {
                 empty.progress();
               }
             });
-    encoder
-        .flowController()
-        .listener(
-            stream -> {
-              Http2Exchange exchange = stream.getProperty(key);
-              if (exchange != null && exchange.isWritable()) {
-
-                exchange.listener.onWritable();
-              }
-            });
   }
 
   @Override

@@ -7,14 +7,24 @@ import io.quorate.core.time.Ticker;
  * on the event loop, and read by any thread.
  */
 final class WaitClock {
+  private static final int CLIENT = 1;
+  private static final int UPSTREAM = -1;
+
+  /**
+   * An upstream that has had a complete request for a fifth of the time is not excused by its
+   * upload.
+   */
+  private static final int RESPONSE = -4;
+
   /**
    * The state since the last change.
    *
-   * @param balanceNanos the time spent on the client minus that spent on the upstream, until then
+   * @param weight how the time of this phase counts
+   * @param balanceNanos the weighted time of all earlier phases
    */
-  private record Phase(boolean isClient, long sinceNanos, long balanceNanos) {
+  private record Phase(int weight, long sinceNanos, long balanceNanos) {
     long balanceAt(long now) {
-      return balanceNanos + (isClient ? now - sinceNanos : sinceNanos - now);
+      return balanceNanos + weight * (now - sinceNanos);
     }
   }
 
@@ -23,14 +33,22 @@ final class WaitClock {
 
   WaitClock(Ticker ticker, boolean hasBody) {
     this.ticker = ticker;
-    phase = new Phase(hasBody, ticker.nanos(), 0);
+    phase = new Phase(hasBody ? CLIENT : RESPONSE, ticker.nanos(), 0);
   }
 
   void waitFor(boolean isClient) {
+    enter(isClient ? CLIENT : UPSTREAM);
+  }
+
+  void complete() {
+    enter(RESPONSE);
+  }
+
+  private void enter(int weight) {
     Phase last = phase;
-    if (last.isClient != isClient) {
+    if (last.weight != weight && last.weight != RESPONSE) {
       long now = ticker.nanos();
-      phase = new Phase(isClient, now, last.balanceAt(now));
+      phase = new Phase(weight, now, last.balanceAt(now));
     }
   }
 

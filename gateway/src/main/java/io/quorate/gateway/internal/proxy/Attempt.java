@@ -219,8 +219,8 @@ final class Attempt {
       // 501 and 505 concern the request, not the server's health.
       if (status >= 500 && status != 501 && status != 505) {
         visit().failed();
-      } else {
-        visit().succeeded();
+      } else if (announcedBytes() == 0) {
+        visit().succeeded(); // A stream may never end. Any other body is judged when it does.
       }
       if (result == null) {
         call.choose(this);
@@ -244,11 +244,21 @@ final class Attempt {
         : found;
   }
 
-  /** Returns whether the response announces a large body. */
-  boolean isLargeDownload() {
+  /** Reserves buffers if the response announces a large body; returns false if there are none. */
+  boolean tryReserveDownload() {
+    return announcedBytes() <= BufferBudget.SMALL_BYTES
+        || (exchange.tryReserveDownload() && connection().tryReserveDownload());
+  }
+
+  private long announcedBytes() {
     HttpResponse head = requireNonNull(response, "response");
-    return !isBodiless(head.status().code())
-        && HttpUtil.getContentLength(head, 0L) > BufferBudget.SMALL_BYTES;
+    return isBodiless(head.status().code()) ? 0 : HttpUtil.getContentLength(head, 0L);
+  }
+
+  /** Records that the response has broken off or stalled after its head. */
+  void truncated(String why) {
+    visit().failed();
+    log(why);
   }
 
   /** Makes this attempt's response the one that the client gets. */
@@ -303,7 +313,7 @@ final class Attempt {
       call.finish();
       exchange.data(Unpooled.EMPTY_BUFFER, true);
     } else if (isChosen) {
-      upstream.logFailure(call.routeName(), lost.endpoint(), describe(cause));
+      truncated(describe(cause));
       call.finish();
       exchange.reset();
     } else if (!lost.hasSent() && !lost.isReused()) {
@@ -362,7 +372,7 @@ final class Attempt {
     log("no response within the timeout");
   }
 
-  void log(String why) {
+  private void log(String why) {
     upstream.logFailure(call.routeName(), connection == null ? null : connection.endpoint(), why);
   }
 
@@ -374,7 +384,9 @@ final class Attempt {
     isOver = true;
     isConnected = false;
     held.forEach(ReferenceCountUtil::release);
-    if (visit != null) {
+    if (visit != null && response != null) {
+      visit.succeeded();
+    } else if (visit != null) {
       visit.abandoned();
     }
     if (connection != null && isTunnel()) {

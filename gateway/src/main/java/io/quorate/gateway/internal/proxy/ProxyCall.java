@@ -258,9 +258,7 @@ final class ProxyCall implements Exchange.Listener {
   /** Relays the response of one attempt, and aborts the others. */
   void choose(Attempt winner) {
     // Only a GET can still be refused: any other request may have changed something by now.
-    if (winner.isLargeDownload()
-        && !exchange.tryReserveDownload()
-        && exchange.method().equals("GET")) {
+    if (!winner.tryReserveDownload() && exchange.method().equals("GET")) {
       refuseForMemory();
       return;
     }
@@ -285,7 +283,7 @@ final class ProxyCall implements Exchange.Listener {
 
   private void expireIdle() {
     if (hasResponse) {
-      attempts.getFirst().log("no data within the idle timeout");
+      attempts.getFirst().truncated("no data within the idle timeout");
       finish();
       exchange.reset();
     } else {

@@ -31,7 +31,10 @@ record Redirects(Exchange exchange, HttpRoute route, Endpoint endpoint) {
           : location;
     }
     CharSequence host = exchange.host();
-    boolean isPublic = host != null && origin.group("authority").equalsIgnoreCase(host.toString());
+    boolean isPublic =
+        host != null
+            && (origin.group("authority").equalsIgnoreCase(host.toString())
+                || origin.group("authority").equalsIgnoreCase(host + ":" + exchange.port()));
     if (!isPublic && !isUpstream(origin)) {
       return location;
     }
@@ -68,7 +71,8 @@ record Redirects(Exchange exchange, HttpRoute route, Endpoint endpoint) {
   private String mapped(String target) {
     String inner = route.replacement().orElseThrow().literal();
     if (!target.startsWith(inner)
-        || (target.length() > inner.length() && "/?#".indexOf(target.charAt(inner.length())) < 0)) {
+        || (target.length() > inner.length()
+            && "/?#;".indexOf(target.charAt(inner.length())) < 0)) {
       return target;
     }
     String mapped = route.path().literal() + target.substring(inner.length());

@@ -43,11 +43,15 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
   private static final int HEAD_BYTES_MAX = 64 << 10;
   private static final int PART_BYTES_MAX = 64 << 10;
 
+  /** The records and the incomplete read that TLS holds while a response is paused. */
+  private static final int TLS_BYTES = 64 << 10;
+
   private final Endpoint endpoint;
   private final EventLoop loop;
   private final Channel channel;
   private final TurnFlush flush;
   private final WriteQueue unsent;
+  private final BufferBudget.Share tlsBuffers;
   private final Ticker ticker = Ticker.system();
 
   /** Null while the connection is idle or closed. */
@@ -58,6 +62,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
 
   private long idleSinceNanos;
   private boolean isReused;
+  private boolean isEncrypted;
 
   /** Whether a byte of the current request may have left this process. */
   private boolean hasSent;
@@ -72,6 +77,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
    */
   UpstreamConnection(Endpoint endpoint, EventLoop loop, BufferBudget budget) {
     this.unsent = new WriteQueue(budget);
+    this.tlsBuffers = budget.new Share();
     this.endpoint = endpoint;
     this.loop = loop;
     this.channel = Sockets.open(loop, budget);
@@ -113,6 +119,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     channel.config().setOption(ChannelOption.AUTO_CLOSE, false);
     SslHandler tls = endpoint.newTlsHandler(channel.alloc());
     if (tls != null) {
+      isEncrypted = true;
       Sockets.encrypt(channel, tls);
       tls.handshakeFuture().addListener(this::established);
     }
@@ -151,6 +158,16 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
 
   /** Writes bytes at the end of this turn of the event loop, and releases them. */
   void write(ByteBuf data, boolean isChunked, boolean isEnd) {
+    if (isEncrypted && !hasSent) {
+      // TLS also flushes on its own, as at the end of its handshake, so a write already counts as
+      // sent.
+      if (isStale()) {
+        data.release();
+        flush.due();
+        return;
+      }
+      hasSent = true;
+    }
     int bytes = data.readableBytes();
     unsent.add(bytes);
     Http1Writer.writeBody(channel, data, isChunked, isEnd)
@@ -165,13 +182,17 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     flush.due();
   }
 
+  private boolean isStale() {
+    return !channel.isActive()
+        || (attempt != null && !attempt.isRepeatable() && Sockets.isClosedByPeer(channel));
+  }
+
   private void flushNow() {
     if (attempt == null) {
       return;
     }
     // The last moment at which a request that must not be repeated can move to another connection.
-    if (!hasSent
-        && (!channel.isActive() || (!attempt.isRepeatable() && Sockets.isClosedByPeer(channel)))) {
+    if (!hasSent && isStale()) {
       fail(new EOFException("the server closed the connection before the request was sent"));
       return;
     }
@@ -189,7 +210,19 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
+  /**
+   * Reserves the memory for a response that may have to be paused; returns false if there is none.
+   */
+  boolean tryReserveDownload() {
+    return !isEncrypted
+        || attempt == null
+        || tlsBuffers.tryReserve(TLS_BYTES, BufferBudget.Level.REFUSE_LARGE);
+  }
+
   void setReading(boolean isReading) {
+    if (!isReading && isEncrypted && attempt != null) {
+      tlsBuffers.set(TLS_BYTES);
+    }
     channel.config().setAutoRead(isReading);
   }
 
@@ -203,6 +236,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     }
     attempt = null;
     isReused = true;
+    tlsBuffers.set(0);
     idleSinceNanos = ticker.nanos();
     setReading(true);
     endpoint.giveBack(loop, this);
@@ -215,6 +249,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     }
     attempt = null;
     connecting = null;
+    tlsBuffers.set(0);
     channel.close();
   }
 

@@ -242,4 +242,16 @@ class ConnectionTest {
     assertThat(sent()).isEqualTo(expected);
     assertThat(writes).allMatch(ChannelFuture::isSuccess);
   }
+
+  @Test
+  void stalled_response_neither_blocks_other_streams_nor_keeps_its_listener() {
+    beginHttp2();
+    receive(
+        frame(HEADERS, END_OF_STREAM_AND_HEADERS, 1, REQUEST),
+        frame(HEADERS, END_OF_STREAM_AND_HEADERS, 3, REQUEST));
+    requests.getFirst().respond(Head.empty().status(Head.OK), new byte[500_000]);
+    sent();
+    assertThat(requests.getLast().isWritable()).isTrue();
+    assertThat(requests.getFirst().listener).isSameAs(Exchange.Listener.ANSWERED);
+  }
 }

@@ -49,7 +49,7 @@ class BrowserTokenTest {
                     4_000_000_000L,
                     "name",
                     " Zoë\r\n",
-                    "realm",
+                    "https://a.example/realm",
                     Map.of("roles", List.of("read", "a,admin")))));
     jwt.sign(new ECDSASigner(key));
     token = jwt.serialize();
@@ -59,7 +59,7 @@ class BrowserTokenTest {
         callers:
           tokens: {issuer: a, audience: b, keys: keys.json}
           cookie: token
-          claims: {x-name: name, x-roles: realm.roles, x-tenant: tenant}
+          claims: {x-name: name, x-roles: 'https://a.example/realm.roles', x-tenant: tenant}
         routes: [{name: web, to: $A, rules: [{path: /open, public: true}]}]
         """);
   }

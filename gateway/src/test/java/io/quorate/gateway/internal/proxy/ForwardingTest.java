@@ -1,5 +1,6 @@
 package io.quorate.gateway.internal.proxy;
 
+import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.internal.config.GatewayFile;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +96,7 @@ class ForwardingTest {
           /shop, /v2, /shop/a%2Fb,     /v2/a%2Fb,     https://login.example/v2/a,       https://login.example/v2/a
           /shop, /v2, /shop,           /v2,           http://shop.example@b.example/v2, http://shop.example@b.example/v2
           /shop, /v2, /shop,           /v2,           /v22/a,                           /v22/a
+          /shop, /v2, /shop,           /v2,           http://shop.example:80/v2;a=1,    http://shop.example/shop;a=1
           /shop, /,   /shop,           /,             /login,                           /shop/login
           /shop, /,   /shop/a,         /a,            //cdn.example/a,                  //cdn.example/a
           /shop, /,   /shop/a,         /a,            next,                             next
@@ -131,7 +134,7 @@ class ForwardingTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void with_a_plain_cors_list_the_upstream_decides_on_credentials(boolean allows) throws Exception {
-    site.configure("cors: ['https://app.example']\nroutes: [{name: web, to: $A}]");
+    site.configure("cors: ['https://app.example']\nroutes: [{name: web, to: $A, limit: 1/h}]");
     site.a.script =
         (request, wire) ->
             wire.send(
@@ -206,5 +209,14 @@ class ForwardingTest {
         .startsWith("HTTP/1.1 200")
         .endsWith("tea");
     site.a.closed.acquire();
+  }
+
+  @Test
+  void endpoint_that_truncates_its_responses_is_ejected() throws Exception {
+    site.route("to: [$A, $B]");
+    site.b.script = (request, wire) -> wire.send("HTTP/1.1 200 OK|Content-Length: 9||b").close();
+    Callable<Boolean> isServedByA =
+        () -> site.connect().send(Site.head("GET /", "Connection: close")).rest().endsWith("a");
+    await().until(() -> isServedByA.call() && isServedByA.call());
   }
 }

@@ -175,4 +175,27 @@ class UpstreamDiscoveryTest {
     listener.setNeedClientAuth(true);
     return listener;
   }
+
+  @Test
+  void post_on_a_new_tls_connection_is_sent_once(@TempDir Path files) throws Exception {
+    Certificates.make(files, "web", "dns:web.internal");
+    try (RawUpstream secure = new RawUpstream("secure", mutualTlsListener(files));
+        Site site = new Site(files)) {
+      secure.script =
+          (request, wire) ->
+              wire.send("HTTP/1.1 200 OK|Connection: close|Content-Length: 0||").close();
+      site.route(
+          "to: 'https://127.0.0.1:%d', tls: {certificates: web.crt, key: web.key, trust: web.crt, name: web.internal}"
+              .formatted(secure.port()));
+      for (int i = 0; i < 50; i++) {
+        assertThat(
+                site.connect()
+                    .send(Site.head("POST /", "Content-Length: 5000") + "x".repeat(5_000))
+                    .read()
+                    .status())
+            .isEqualTo(200);
+      }
+      assertThat(secure.requests).hasSize(50);
+    }
+  }
 }
