@@ -14,6 +14,7 @@ navigation:
       - { page: examples/spring-shop/README.md }
       - { page: examples/README.md }
       - { page: examples/saga-kafka/README.md }
+      - { page: examples/raft-kv/README.md }
       - { page: examples/canary-operator/README.md }
       - { page: demo/README.md }
   - title: { en: Concepts, zh: 概念 }
