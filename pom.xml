@@ -128,6 +128,7 @@
     <liquibase.version>4.33.0</liquibase.version>
     <mariadb.version>4.0.0</mariadb.version>
     <micrometer.version>1.18.0</micrometer.version>
+    <mysql.version>9.7.0</mysql.version>
     <netty.version>4.2.21.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -364,6 +365,18 @@
         <groupId>com.h2database</groupId>
         <artifactId>h2</artifactId>
         <version>${h2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.mysql</groupId>
+        <artifactId>mysql-connector-j</artifactId>
+        <version>${mysql.version}</version>
+        <exclusions>
+          <!-- Only the X protocol needs it. -->
+          <exclusion>
+            <groupId>com.google.protobuf</groupId>
+            <artifactId>protobuf-java</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.mariadb.jdbc</groupId>
@@ -1164,6 +1177,7 @@
                     <ignored>org.slf4j:slf4j-nop</ignored>
                     <ignored>org.slf4j:slf4j-simple</ignored>
                     <ignored>org.postgresql:postgresql</ignored>
+                    <ignored>com.mysql:mysql-connector-j</ignored>
                     <ignored>org.mariadb.jdbc:mariadb-java-client</ignored>
                     <ignored>io.agroal:agroal-pool</ignored>
                     <ignored>org.jboss:jboss-transaction-spi</ignored>

@@ -74,6 +74,11 @@ final class Ending {
     this.last = last;
   }
 
+  /** Returns whether another coordinator may have worked on the transactions that began here. */
+  boolean wasReplaced() {
+    return !runtime.isRunning();
+  }
+
   void requireKnown(Participant participant) {
     if (!branches.knows(participant)) {
       throw new IllegalArgumentException(

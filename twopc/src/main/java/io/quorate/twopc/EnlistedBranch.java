@@ -96,6 +96,10 @@ final class EnlistedBranch {
     return pinned == null ? 0 : pinned.commitOrder();
   }
 
+  boolean isFinished() {
+    return finished.getCount() == 0;
+  }
+
   /** Waits a while for its second phase; returns whether that is over. */
   boolean awaitFinished() {
     try {

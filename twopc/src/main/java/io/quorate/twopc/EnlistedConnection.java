@@ -10,13 +10,19 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.sql.Wrapper;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * committing it is refused.
  */
 final class EnlistedConnection implements InvocationHandler {
+  private static final int CANCELS_MAX = 10;
+  private static final Duration CANCEL_PAUSE = Duration.ofMillis(50);
   private static final Map<Integer, String> LEVELS =
       Map.of(
           Connection.TRANSACTION_READ_UNCOMMITTED,
@@ -47,6 +55,9 @@ final class EnlistedConnection implements InvocationHandler {
   private final Connection view;
   private volatile boolean over;
   private volatile boolean written;
+  private volatile boolean foundReadOnly;
+  private volatile @Nullable Statement running;
+  private @Nullable MySqlBranch mysql;
 
   /**
    * For a connection outside of a transaction, of which only the session is watched: takes it back.
@@ -87,9 +98,16 @@ final class EnlistedConnection implements InvocationHandler {
     }
   }
 
-  /** Wraps a connection that other code returns to its source. */
-  static EnlistedConnection of(Connection connection) throws SQLException {
-    return new EnlistedConnection(connection, true, SqlDialect.of(connection), null);
+  /** Starts an XA branch on a connection that other code returns to its source. */
+  static EnlistedConnection start(Connection connection, XAResource resource, Xid xid)
+      throws SQLException, XAException {
+    var enlisted = new EnlistedConnection(connection, true, SqlDialect.of(connection), null);
+    if (enlisted.dialect == SqlDialect.MYSQL) {
+      enlisted.mysql = new MySqlBranch(connection, resource, xid);
+    } else {
+      resource.start(xid, XAResource.TMNOFLAGS);
+    }
+    return enlisted;
   }
 
   /** A view without a transaction, on which all is allowed. */
@@ -150,6 +168,37 @@ final class EnlistedConnection implements InvocationHandler {
   /** Whether {@link #markWritten}. False does not say that nothing was written. */
   boolean isKnownToHaveWritten() {
     return written;
+  }
+
+  /** Returns whether an XA branch is certain to have changed nothing. */
+  boolean hasOnlyRead() throws SQLException {
+    return mysql != null && mysql.hasOnlyRead();
+  }
+
+  /** Returns whether a statement failed because the server or the session cannot write. */
+  boolean foundReadOnly() {
+    return foundReadOnly;
+  }
+
+  /**
+   * Stops the application's statement. Closing the connection is not enough: a server that waits
+   * for a lock does not notice that, and keeps the transaction's other locks.
+   */
+  void cancel() {
+    over = true;
+    try {
+      // A cancel that overtakes its statement has no effect.
+      Statement statement = running;
+      for (int i = 0; statement != null && i < CANCELS_MAX; i++, statement = running) {
+        statement.cancel();
+        LockSupport.parkNanos(CANCEL_PAUSE.toNanos());
+      }
+    } catch (Throwable unreachable) {
+      // The caller closes the connection in any case.
+    }
+    if (mysql != null) {
+      discard();
+    }
   }
 
   /** Returns it to its data source, usable. */
@@ -220,7 +269,9 @@ final class EnlistedConnection implements InvocationHandler {
         if (first == null) {
           throw TransactionGuard.refusal(name);
         }
-        return execute(List.of(read("rollback to savepoint")), connection, method, arguments);
+        return mysql != null
+            ? mysql.savepoint(view, name, first)
+            : execute(List.of(read("rollback to savepoint")), connection, method, arguments);
       }
       case "setAutoCommit" -> {
         if (Boolean.TRUE.equals(first)) {
@@ -229,16 +280,32 @@ final class EnlistedConnection implements InvocationHandler {
         return null;
       }
       case "setTransactionIsolation" -> {
-        if (takesIsolation((Integer) requireNonNull(first))) {
+        if (takesIsolation((Integer) requireNonNull(first)) || restartsFor(method, first)) {
           return null;
         }
+      }
+      case "setReadOnly" -> {
+        if (mysql != null
+            && !Objects.equals(first, connection.isReadOnly())
+            && restartsFor(method, first)) {
+          return null;
+        }
+      }
+      case "getAutoCommit" -> {
+        requireOpen();
+        return false;
       }
       case "getTransactionIsolation" -> {
         if (isolation != null) {
           return isolation;
         }
       }
-      case "setSavepoint" -> begin(false);
+      case "setSavepoint", "releaseSavepoint" -> {
+        if (mysql != null) {
+          return mysql.savepoint(view, name, first);
+        }
+        begin(false);
+      }
       case "setSchema", "setClientInfo" -> {
         if (dialect == SqlDialect.POSTGRESQL) {
           begin(false);
@@ -247,6 +314,26 @@ final class EnlistedConnection implements InvocationHandler {
       default -> {}
     }
     return pass(method, first, arguments);
+  }
+
+  private boolean restartsFor(Method setter, @Nullable Object value) throws Throwable {
+    if (mysql == null) {
+      return false;
+    }
+    requireOpen();
+    if (guard.hasBegun()) {
+      throw new SQLException(
+          setter.getName() + ": " + value + " (expected: before the first statement)", "25001");
+    }
+    try {
+      mysql.restart(() -> pass(setter, value, new Object[] {requireNonNull(value)}));
+    } catch (XAException failed) {
+      var lost =
+          new SQLException("branch not restarted: " + XaAnswers.text(failed), "08006", failed);
+      guard.failed(lost);
+      throw lost;
+    }
+    return true;
   }
 
   /** PostgreSQL's driver would set the level for the session, and H2 commits when it is set. */
@@ -316,7 +403,14 @@ final class EnlistedConnection implements InvocationHandler {
       }
       rollsBackPart |= text.traits().contains(Trait.ROLLS_BACK_PART);
     }
-    Object result = call(target, method, arguments);
+    Object result;
+    running = target instanceof Statement statement ? statement : null;
+    try {
+      requireOpen();
+      result = call(target, method, arguments);
+    } finally {
+      running = null;
+    }
     if (onClose == null) {
       guard.after(rollsBackPart);
     }
@@ -343,7 +437,8 @@ final class EnlistedConnection implements InvocationHandler {
     } catch (InvocationTargetException thrown) {
       if (thrown.getCause() instanceof SQLException failed) {
         guard.failed(failed);
-        if (SqlFailures.READ_ONLY.equals(failed.getSQLState())) {
+        if (SqlFailures.isReadOnly(failed)) {
+          foundReadOnly = true;
           session.spoil();
         }
       }

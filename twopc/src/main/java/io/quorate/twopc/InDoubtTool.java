@@ -26,12 +26,15 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
+import javax.sql.XADataSource;
 
 /**
- * The command line tool that lists and ends prepared transactions in PostgreSQL databases while no
- * coordinator runs.
+ * The command line tool that lists and ends prepared transactions in PostgreSQL, MySQL and MariaDB
+ * while no coordinator runs.
  *
  * <pre>
  *   list   LOG NAME PARTICIPANT=URL...   one line per prepared branch, with what the log says
@@ -94,6 +97,8 @@ public final class InDoubtTool {
       try (FileTransactionLog log = FileTransactionLog.open(directory)) {
         InDoubtTool tool = new InDoubtTool(out, log, name, participants);
         return list ? tool.list() : tool.finish();
+      } finally {
+        Stream.of(participants).forEach(participant -> participant.store().close());
       }
     } catch (IllegalArgumentException wrong) {
       return usage.reject(wrong, err);
@@ -110,9 +115,27 @@ public final class InDoubtTool {
     }
     String url = argument.substring(at + 1);
     if (DriverManager.drivers().noneMatch(driver -> accepts(driver, url))) {
-      throw new IllegalArgumentException(argument + " (expected: jdbc:postgresql://HOST/DATABASE)");
+      throw new IllegalArgumentException(
+          argument
+              + " (expected: jdbc:postgresql://HOST/DATABASE, or jdbc:mysql: or jdbc:mariadb:)");
     }
-    return Participant.postgres(argument.substring(0, at), at(url));
+    String name = argument.substring(0, at);
+    return switch (url.split(":", 3)[1]) {
+      case "mysql" -> Participant.xa(name, xa("com.mysql.cj.jdbc.MysqlXADataSource", url));
+      case "mariadb" -> Participant.xa(name, xa("org.mariadb.jdbc.MariaDbDataSource", url));
+      default -> Participant.postgres(name, at(url));
+    };
+  }
+
+  private static XADataSource xa(String className, String url) {
+    try {
+      Object source = Class.forName(className).getConstructor().newInstance();
+      source.getClass().getMethod("setUrl", String.class).invoke(source, url);
+      return (XADataSource) source;
+    } catch (ReflectiveOperationException failure) {
+      throw new IllegalArgumentException(
+          "URL: rejected by " + className + " (expected: a URL of that driver)", failure);
+    }
   }
 
   private static boolean accepts(Driver driver, String url) {
@@ -151,7 +174,9 @@ public final class InDoubtTool {
     for (ResourceManager.Prepared found : participant.store().prepared()) {
       String fate = fate(found);
       ours += fate.equals("foreign") ? 0 : 1;
-      out.printf("%s %s since=%s %s%n", participant, found.globalId(), found.since(), fate);
+      out.printf(
+          "%s %s since=%s %s%n",
+          participant, found.globalId(), Objects.toString(found.since(), "unknown"), fate);
     }
     return ours;
   }
@@ -159,7 +184,7 @@ public final class InDoubtTool {
   /** How a coordinator would end it. */
   private String fate(ResourceManager.Prepared found) {
     BranchId id = found.id();
-    TxNames names = new TxNames(name, Epoch.NONE);
+    TxNames names = new TxNames(name, Epoch.NONE, log.identity(), false);
     if (id == null || !names.isOurs(id.tx())) {
       return "foreign";
     }

@@ -41,9 +41,9 @@ public final class Participant {
   }
 
   /**
-   * Creates a participant for an XA database. H2 and MariaDB are tested, and others are not. Do not
-   * use MySQL, on which an outcome can be wrong. For PostgreSQL, use {@link #postgres} instead,
-   * because its XA driver can report a rolled-back transaction as prepared.
+   * Creates a participant for an XA database. MySQL, MariaDB and H2 are tested, and others are not.
+   * On MySQL, the user needs {@code XA_RECOVER_ADMIN}. For PostgreSQL, use {@link #postgres}
+   * instead, because its XA driver can report a rolled-back transaction as prepared.
    *
    * @param name 1 to 48 letters, digits, '.', '-' and '_'
    * @param database the source of XA connections, which the participant pools for later

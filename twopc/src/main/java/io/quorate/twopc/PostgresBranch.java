@@ -351,6 +351,7 @@ final class PostgresBranch implements Branch {
 
   @Override
   public void abandon() {
+    pinned.cancel();
     pinned.discard();
   }
 

@@ -69,7 +69,7 @@ final class Sessions {
         LastResourceCommit.of(protocol(branches), log, runtime.epoch(), branches.participants());
     return new Session(
         runtime,
-        new TxNames(config.name(), runtime.epoch()),
+        new TxNames(config.name(), runtime.epoch(), log.unwrapped().identity(), branches.hasXa()),
         new Ending(runtime, log, branches, config, last));
   }
 

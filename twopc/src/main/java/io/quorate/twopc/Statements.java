@@ -36,7 +36,7 @@ final class Statements {
     return state == null
         || state.matches("(08|57P|58|XX|40003|HYT|70100).*")
         || (!state.startsWith("53")
-            && !state.equals(SqlFailures.READ_ONLY)
+            && !SqlFailures.isReadOnly(failed)
             && SqlFailures.of(failed) == SqlFailures.CONNECTION);
   }
 }

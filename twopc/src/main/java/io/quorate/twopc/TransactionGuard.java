@@ -1,7 +1,9 @@
 package io.quorate.twopc;
 
+import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLRecoverableException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,9 @@ final class TransactionGuard {
   private boolean hasBegun;
   private boolean isExposed;
   private boolean isEnded;
+
+  /** A driver may reconnect by itself, and the new session is outside the transaction. */
+  private boolean isConnectionLost;
 
   /** Why it cannot commit, unless the application rolls back to a savepoint. */
   private @Nullable SQLException failure;
@@ -80,7 +85,7 @@ final class TransactionGuard {
     if (isEnded) {
       throw refusal("a statement after COMMIT or ROLLBACK");
     }
-    if (failure != null && !recovers) {
+    if (failure != null && (!recovers || isConnectionLost)) {
       throw new SQLException(aborted(failure), "25P02", failure);
     }
     if (!hasBegun && dialect == SqlDialect.H2) {
@@ -106,12 +111,22 @@ final class TransactionGuard {
     }
   }
 
-  /** Other databases than PostgreSQL undo only the statement, except with SQLSTATE class 40. */
+  /**
+   * Other databases than PostgreSQL undo only the statement, except with SQLSTATE class 40.
+   * Connector/J also gives that class to a lock timeout, which leaves the transaction intact.
+   */
   void failed(SQLException thrown) {
+    isConnectionLost |=
+        dialect != SqlDialect.POSTGRESQL
+            && (String.valueOf(thrown.getSQLState()).startsWith("08")
+                || thrown instanceof SQLRecoverableException);
     boolean aborts =
         dialect == SqlDialect.POSTGRESQL
             ? isFromServer(thrown)
-            : String.valueOf(thrown.getSQLState()).startsWith("40");
+            : isConnectionLost
+                || (String.valueOf(thrown.getSQLState()).startsWith("40")
+                    && !(dialect == SqlDialect.MYSQL
+                        && SqlFailures.of(thrown) == SqlFailures.BLOCKED));
     if (aborts && failure == null) {
       failure = thrown;
       hadChanges = false;

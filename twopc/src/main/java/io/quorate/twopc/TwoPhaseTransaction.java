@@ -315,7 +315,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   /** What is known in memory while it is being ended. */
   Outcome<TxId> pending() {
     return new Outcome.Pending<>(
-        id, direction, Arrays.stream(parts).map(EnlistedBranch::name).toList());
+        id,
+        direction,
+        Arrays.stream(parts).filter(part -> !part.isFinished()).map(EnlistedBranch::name).toList());
   }
 
   /** Its caller stops waiting, and is told this. */
@@ -357,6 +359,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
       return null;
     }
     if (ref.phase() == Phase.CONFIRM) {
+      if (completion.wasReplaced() && part.branch() instanceof XaBranch branch) {
+        branch.assumeCommitSent();
+      }
       for (EnlistedBranch other : parts) {
         if (other.commitOrder() < part.commitOrder() && !other.awaitFinished()) {
           return new Verdict.Unknown("keeps its locks until " + other.name() + " has committed");

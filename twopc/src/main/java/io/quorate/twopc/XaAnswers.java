@@ -95,12 +95,16 @@ final class XaAnswers {
 
   /** Whether the resource holds the branch prepared. */
   static boolean holds(XAResource resource, BranchId id) throws XAException {
+    return find(resource, id) != null;
+  }
+
+  private static @Nullable Xid find(XAResource resource, BranchId id) throws XAException {
     for (Xid xid : resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN)) {
       if (id.equals(BranchId.of(xid))) {
-        return true;
+        return xid;
       }
     }
-    return false;
+    return null;
   }
 
   /**
@@ -110,11 +114,13 @@ final class XaAnswers {
    */
   static Verdict finish(XAResource resource, BranchId id, boolean commit, int attempt)
       throws XAException {
-    Xid xid = id.xid();
     String refusal;
     boolean rolledBack;
     // Otherwise an earlier attempt may have committed it, and XAER_RMERR is about nothing.
-    boolean wasListed = commit && holds(resource, id);
+    Xid listed = find(resource, id);
+    boolean wasListed = commit && listed != null;
+    // A driver that pins branches to connections would send our own Xid to the lost connection.
+    Xid xid = listed == null ? id.xid() : listed;
     try {
       if (commit) {
         resource.commit(xid, false);

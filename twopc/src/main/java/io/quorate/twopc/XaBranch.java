@@ -4,6 +4,7 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -54,9 +55,14 @@ final class XaBranch implements Branch {
   private boolean over;
 
   /** Whether an earlier attempt has no known result. */
-  private boolean mayHaveCommitted;
+  private volatile boolean mayHaveCommitted;
 
-  /** The answer by which the resource reported a rollback instead of the commit. */
+  /** A reader is not prepared, because MySQL would release its locks at that point. */
+  private volatile boolean isReader;
+
+  private final AtomicBoolean isReleased = new AtomicBoolean();
+
+  /** The conflict to report, unless the branch turns out to be still prepared. */
   private String denial = "";
 
   /** Of a branch that was started. */
@@ -138,7 +144,37 @@ final class XaBranch implements Branch {
 
   @Override
   public boolean isWorking() {
-    return !prepared && !over;
+    return !prepared && !over && !isReader;
+  }
+
+  /** From now on, a branch that is no longer prepared counts as committed. */
+  void assumeCommitSent() {
+    mayHaveCommitted = true;
+  }
+
+  @Override
+  public boolean hasOnlyRead() throws SQLException {
+    if (isWorking() && pinned != null && pinned.hasOnlyRead()) {
+      try {
+        end(XAResource.TMSUCCESS);
+      } catch (XAException rolledBack) {
+        throw new SQLException(XaAnswers.text(rolledBack), rolledBack);
+      }
+      isReader = true;
+    }
+    return isReader;
+  }
+
+  @Override
+  public boolean needsRelease() {
+    return isReader && !isReleased.get();
+  }
+
+  @Override
+  public void release(boolean commit) {
+    if (isReader && !isReleased.getAndSet(true)) {
+      Verdict unused = commit ? commitDirectly() : finish(false, 1);
+    }
   }
 
   /** Ends the work before a commit; returns why that failed, or {@code null}. */
@@ -177,6 +213,14 @@ final class XaBranch implements Branch {
 
   @Override
   public Verdict prepare() {
+    try {
+      if (hasOnlyRead()) {
+        return NOTHING;
+      }
+    } catch (SQLException failed) {
+      Verdict unused = rollback(1);
+      return new Verdict.No(String.valueOf(failed.getMessage()));
+    }
     Verdict refused = endWork(false);
     if (refused != null) {
       return refused;
@@ -213,7 +257,8 @@ final class XaBranch implements Branch {
 
   @Override
   public Verdict rollback(int attempt) {
-    if (over) {
+    release(false);
+    if (over || isReader) {
       return NOTHING;
     }
     if (pinned != null && !prepared) {
@@ -257,7 +302,14 @@ final class XaBranch implements Branch {
         return dropped(NOTHING);
       }
       if (commit && (mayHaveCommitted ? isRolledBack : XaAnswers.claimsRollback(failed))) {
-        denial = XaAnswers.text(failed);
+        denial = "it was rolled back: " + XaAnswers.text(failed);
+        return checkDenial(attempt);
+      }
+      if (commit && !mayHaveCommitted && failed.errorCode == XAException.XAER_NOTA) {
+        // If another coordinator has committed it, this one is fenced and cannot log the conflict.
+        denial =
+            "it was ended outside of this coordinator; check whether its rows are there: "
+                + XaAnswers.text(failed);
         return checkDenial(attempt);
       }
     }
@@ -268,7 +320,7 @@ final class XaBranch implements Branch {
   private Verdict checkDenial(int attempt) {
     try {
       if (!isListed()) {
-        return dropped(new Verdict.Conflict("it was rolled back: " + denial));
+        return dropped(new Verdict.Conflict(denial));
       }
     } catch (SQLException away) {
       return new Verdict.Unknown(denial + "; " + away.getMessage());
@@ -338,14 +390,14 @@ final class XaBranch implements Branch {
   @Override
   public void abandon() {
     if (pinned != null) {
-      pinned.over();
+      pinned.cancel();
       home.drop();
     }
   }
 
   @Override
   public void leave() {
-    if (!over) {
+    if (!over && !isReleased.getAndSet(true)) {
       over = true;
       if (pinned != null) {
         pinned.over();

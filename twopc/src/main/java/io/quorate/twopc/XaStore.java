@@ -1,94 +1,44 @@
 package io.quorate.twopc;
 
+import io.quorate.core.internal.tx.MySqlServer;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Verdict;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.atomic.AtomicInteger;
-import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A database with an XA driver. Keeps up to {@value #IDLE_MAX} idle connections; one that has been
- * idle for a while is tested before it is used.
- */
+/** A database with an XA driver. */
 final class XaStore implements ResourceManager {
-  private static final int IDLE_MAX = 32;
-  private static final long UNASKED_NANOS = Duration.ofMillis(500).toNanos();
-  private static final int VALID_SECONDS_MAX = 5;
-
-  private record Idle(XAConnection connection, long sinceNanos) {}
-
-  private final XADataSource source;
-  private final Ticker ticker = Ticker.system();
-  private final ConcurrentLinkedDeque<Idle> idle = new ConcurrentLinkedDeque<>();
-  private final AtomicInteger idles = new AtomicInteger();
-  private volatile boolean closed;
+  private final XaPool pool;
 
   XaStore(XADataSource source) {
-    this.source = source;
-  }
-
-  private XAConnection borrow() throws SQLException {
-    for (Idle next = idle.pollLast(); next != null; next = idle.pollLast()) {
-      idles.decrementAndGet();
-      if (ticker.nanos() - next.sinceNanos() < UNASKED_NANOS || works(next.connection())) {
-        return next.connection();
-      }
-      discard(next.connection());
-    }
-    return source.getXAConnection();
-  }
-
-  private static boolean works(XAConnection connection) {
-    try (Connection handle = connection.getConnection()) {
-      return handle.isValid(VALID_SECONDS_MAX);
-    } catch (Throwable broken) {
-      return false;
-    }
-  }
-
-  private void giveBack(XAConnection connection) {
-    if (closed || idles.get() >= IDLE_MAX) {
-      discard(connection);
-      return;
-    }
-    idles.incrementAndGet();
-    idle.add(new Idle(connection, ticker.nanos()));
-  }
-
-  private static void discard(XAConnection connection) {
-    try {
-      connection.close();
-    } catch (Throwable gone) {
-      // Closed or broken, it is not used again.
-      return;
-    }
+    pool = new XaPool(source, Ticker.system());
   }
 
   @Override
   public Connection connection() throws SQLException {
-    XAConnection physical = borrow();
+    XaPool.Entry physical = pool.borrow();
     try {
-      Connection handle = physical.getConnection();
+      Connection handle = physical.connection().getConnection();
       handle.setAutoCommit(true);
       return EnlistedConnection.outside(handle, used -> reuse(physical, used));
     } catch (Throwable failed) {
-      discard(physical);
+      physical.discard();
       throw failed;
     }
   }
 
   /** Keeps a connection for the next transaction, if its session can be made what it was. */
-  private void reuse(XAConnection physical, EnlistedConnection used) {
+  private void reuse(XaPool.Entry physical, EnlistedConnection used) {
+    if (used.foundReadOnly()) {
+      pool.discardIdle();
+    }
     boolean isClean;
     try (Connection handle = used.connection()) {
       if (!handle.getAutoCommit()) {
@@ -100,40 +50,39 @@ final class XaStore implements ResourceManager {
       isClean = false;
     }
     if (isClean) {
-      giveBack(physical);
+      pool.giveBack(physical);
     } else {
-      discard(physical);
+      physical.discard();
     }
   }
 
   @Override
   public Branch begin(BranchId id, String participant) throws SQLException {
-    XAConnection physical = borrow();
+    XaPool.Entry physical = pool.borrow();
     try {
-      Connection handle = physical.getConnection();
+      Connection handle = physical.connection().getConnection();
       Xid xid = id.xid();
-      XAResource resource = physical.getXAResource();
-      resource.start(xid, XAResource.TMNOFLAGS);
-      EnlistedConnection pinned = EnlistedConnection.of(handle);
+      XAResource resource = physical.connection().getXAResource();
+      EnlistedConnection pinned = EnlistedConnection.start(handle, resource, xid);
       return new XaBranch(id, xid, participant, resource, new Home(physical, pinned), pinned);
     } catch (XAException refused) {
-      discard(physical);
+      physical.discard();
       throw new SQLException("branch not begun: " + XaAnswers.text(refused), refused);
     } catch (Throwable failed) {
-      discard(physical);
+      physical.discard();
       throw failed;
     }
   }
 
   /** The connection one branch is bound to. */
   private final class Home implements XaBranch.Home {
-    private final XAConnection physical;
+    private final XaPool.Entry physical;
     private final Connection handle;
 
     private final EnlistedConnection pinned;
     private boolean isFree;
 
-    Home(XAConnection physical, EnlistedConnection pinned) {
+    Home(XaPool.Entry physical, EnlistedConnection pinned) {
       this.physical = physical;
       this.pinned = pinned;
       this.handle = pinned.connection();
@@ -152,7 +101,7 @@ final class XaStore implements ResourceManager {
 
     @Override
     public void drop() {
-      discard(physical);
+      physical.discard();
     }
 
     /** H2 rolls a prepared branch back when its connection is closed, so it stays open there. */
@@ -164,21 +113,21 @@ final class XaStore implements ResourceManager {
         }
       } catch (Throwable broken) {
         // Closing it loses nothing more.
-        discard(physical);
+        physical.discard();
         return;
       }
-      discard(physical);
+      physical.discard();
     }
 
     /** While a server considers the connection alive, no other connection can end the branch. */
     @Override
     public Verdict finish(BranchId id, boolean commit, int attempt) {
       try {
-        if (!isFree && !handle.isValid(VALID_SECONDS_MAX)) {
-          discard(physical);
+        if (!isFree && !handle.isValid(XaPool.VALID_SECONDS_MAX)) {
+          physical.discard();
         }
       } catch (Throwable broken) {
-        discard(physical);
+        physical.discard();
       }
       return XaStore.this.finish(id, commit, new byte[0], attempt);
     }
@@ -193,16 +142,25 @@ final class XaStore implements ResourceManager {
   }
 
   private <T> T ask(Question<T> question) throws SQLException {
-    XAConnection physical = borrow();
+    XaPool.Entry physical = pool.borrow();
     try {
-      T answer = question.ask(physical.getXAResource());
-      giveBack(physical);
+      if (physical.isMySql()) {
+        try (Connection handle = physical.connection().getConnection()) {
+          MySqlServer.requireWritable(handle);
+        }
+      }
+      T answer = question.ask(physical.connection().getXAResource());
+      pool.giveBack(physical);
       return answer;
     } catch (XAException failed) {
-      discard(physical);
+      physical.discard();
       throw new SQLException(XaAnswers.text(failed), failed);
+    } catch (SQLException failed) {
+      physical.discard();
+      pool.discardIdle();
+      throw failed;
     } catch (Throwable failed) {
-      discard(physical);
+      physical.discard();
       throw failed;
     }
   }
@@ -250,9 +208,6 @@ final class XaStore implements ResourceManager {
 
   @Override
   public void close() {
-    closed = true;
-    for (Idle next = idle.poll(); next != null; next = idle.poll()) {
-      discard(next.connection());
-    }
+    pool.close();
   }
 }

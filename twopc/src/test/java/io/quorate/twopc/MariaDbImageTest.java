@@ -8,7 +8,7 @@ import org.testcontainers.mariadb.MariaDBContainer;
 
 /** The MariaDB of an image, which the system property {@code quorate.image.mariadb} can name. */
 @Tag("containers")
-final class MariaDbImageTest extends MariaDbBranches {
+final class MariaDbImageTest extends InnoDbBranches {
   private static MariaDBContainer mariaDb;
 
   @BeforeAll

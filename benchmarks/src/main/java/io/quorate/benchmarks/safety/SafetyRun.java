@@ -4,7 +4,7 @@ import io.quorate.benchmarks.kit.Database;
 import io.quorate.benchmarks.run.ClassPaths;
 import io.quorate.benchmarks.run.PostgresServer;
 import io.quorate.benchmarks.run.SubjectSpec;
-import io.quorate.harness.MariaDb;
+import io.quorate.harness.MySql;
 import io.quorate.harness.ProcessGroup;
 import io.quorate.harness.WorkDirectory;
 import java.io.IOException;
@@ -71,19 +71,19 @@ public final class SafetyRun {
     if (trap.second() != Trap.Second.MARIADB) {
       return play(trap, subject, null);
     }
-    if (!MariaDb.isInstalled()) {
+    if (MySql.Product.MARIADB.find().isEmpty()) {
       return new Finding(
           subject.name(),
           trap.name(),
           Finding.Verdict.SKIPPED,
           "there is no MariaDB server on this machine (expected: mariadbd, on the path)");
     }
-    try (MariaDb mariadb = MariaDb.start(work.resolve("mariadb"))) {
+    try (MySql mariadb = MySql.start(MySql.Product.MARIADB, work.resolve("mariadb"))) {
       return play(trap, subject, mariadb);
     }
   }
 
-  private Finding play(Trap trap, SubjectSpec subject, @Nullable MariaDb mariadb)
+  private Finding play(Trap trap, SubjectSpec subject, @Nullable MySql mariadb)
       throws IOException, InterruptedException, SQLException {
     Path directory = WorkDirectory.emptied(work.resolve("trial"));
     Path log = work.resolve(trap.name() + "-" + subject.name().replaceAll("\\W+", "-") + ".log");
@@ -119,17 +119,19 @@ public final class SafetyRun {
       Database first,
       Database second,
       Path directory,
-      @Nullable MariaDb mariadb)
+      @Nullable MySql mariadb)
       throws SQLException {
     Bank bank = Bank.postgres(first.url(), first.user());
     if (mariadb != null) {
       mariadb.create(SECOND);
+      mariadb.execute("create user " + first.user());
+      mariadb.execute("grant all on *.* to " + first.user());
       return new Stage.Place(
           wire,
           first,
-          MariaDb.url(SECOND, wire.port()),
+          mariadb.product().url(SECOND, wire.port()),
           bank,
-          Bank.mariadb(MariaDb.url(SECOND, mariadb.port()), first.user()));
+          Bank.mariadb(mariadb.product().url(SECOND, mariadb.port()), first.user()));
     }
     Database seen =
         new Database(

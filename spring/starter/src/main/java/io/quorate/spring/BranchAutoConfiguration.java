@@ -91,9 +91,10 @@ public final class BranchAutoConfiguration {
       case "PostgreSQL" -> Barrier.postgres(table);
       case "H2" -> Barrier.h2(table);
       case "MariaDB" -> Barrier.mariaDb(table);
+      case "MySQL" -> Barrier.mysql(table);
       default ->
           throw new SetupException(
-              "database: %s (expected for the barrier: PostgreSQL, MariaDB or H2)"
+              "database: %s (expected for the barrier: PostgreSQL, MySQL, MariaDB or H2)"
                   .formatted(product),
               "Use one of them, or define a Barrier bean for a compatible database.",
               null);

@@ -3,6 +3,7 @@ package io.quorate.core.tx.barrier;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.retry.Retry;
+import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
@@ -57,6 +58,9 @@ public final class Barrier {
   private static final Retry RETRY =
       Retry.exponential(Duration.ofMillis(2), Duration.ofMillis(200)).attempts(12);
 
+  /** A single lock wait takes 50 s by default on MySQL, and the coordinator retries anyway. */
+  private static final Duration BLOCKED_MAX = Duration.ofSeconds(30);
+
   private final String table;
   private final BarrierDialect dialect;
   private final BranchRows rows;
@@ -108,7 +112,21 @@ public final class Barrier {
    * @param table the table name: a lower-case identifier of at most 40 characters
    */
   public static Barrier mariaDb(String table) {
-    return new Barrier(BarrierDialect.MARIADB, table);
+    return new Barrier(BarrierDialect.INNODB, table);
+  }
+
+  /** Returns a barrier for MySQL 8.0.30 or later that uses the table {@value #TABLE}. */
+  public static Barrier mysql() {
+    return mysql(TABLE);
+  }
+
+  /**
+   * Returns a barrier for MySQL 8.0.30 or later. The work must write only to InnoDB tables.
+   *
+   * @param table the table name: a lower-case identifier of at most 40 characters
+   */
+  public static Barrier mysql(String table) {
+    return new Barrier(BarrierDialect.INNODB, table);
   }
 
   /**
@@ -169,7 +187,8 @@ public final class Barrier {
   /**
    * Runs the work in a new database transaction, if the state of the branch allows it, and returns
    * the verdict for the coordinator. Serialization failures, deadlocks and lock timeouts are
-   * retried, up to 12 attempts in total, so the work may run again after a rollback.
+   * retried, up to 12 attempts in total (lock timeouts only during the first 30 s), so the work may
+   * run again after a rollback.
    *
    * <p>If the work throws {@link Refusal}, it is rolled back and the result is {@link Verdict.No}.
    * The refusal of a try is stored, so that duplicates receive the same verdict. A database failure
@@ -185,6 +204,7 @@ public final class Barrier {
    */
   public Verdict execute(DataSource dataSource, BranchRef ref, SqlWork<byte[]> work) {
     requireNonNull(ref, "ref");
+    long startNanos = Ticker.system().nanos();
     for (int attempt = 1; ; attempt++) {
       try {
         return executeOnce(dataSource, ref, work);
@@ -192,9 +212,10 @@ public final class Barrier {
         SqlFailures kind = SqlFailures.of(failure);
         boolean again =
             kind == SqlFailures.CONTENTION
-                || kind == SqlFailures.BLOCKED
+                || (kind == SqlFailures.BLOCKED
+                    && Ticker.system().nanos() - startNanos < BLOCKED_MAX.toNanos())
                 || kind == SqlFailures.DUPLICATE
-                || SqlFailures.READ_ONLY.equals(failure.getSQLState());
+                || SqlFailures.isReadOnly(failure);
         if (!again || !RETRY.allowsAfter(attempt)) {
           return new Verdict.Unknown("not done: " + failure.getMessage());
         }
@@ -249,8 +270,7 @@ public final class Barrier {
     } catch (SQLException failure) {
       rollBack(connection, failure);
       // Should it have committed all the same, the branch's row says so.
-      return SqlFailures.of(failure) == SqlFailures.CONNECTION
-              && !SqlFailures.READ_ONLY.equals(failure.getSQLState())
+      return SqlFailures.of(failure) == SqlFailures.CONNECTION && !SqlFailures.isReadOnly(failure)
           ? Optional.of(unanswered(failure))
           : Optional.empty();
     }
@@ -394,12 +414,14 @@ public final class Barrier {
 
   private Optional<BarrierResult<byte[]>> confirm(Connection connection, BranchRef ref)
       throws SQLException {
-    if (rows.moveFromTried(connection, ref, BranchRow.CONFIRMED)) {
-      return Optional.empty();
-    }
-    Optional<BranchRow> row = rows.lock(connection, ref);
-    if (row.isPresent()) {
-      return Optional.of(judge(connection, ref, row.get()));
+    if (!dialect.locksGaps() || rows.lockKey(connection, ref)) {
+      if (rows.moveFromTried(connection, ref, BranchRow.CONFIRMED)) {
+        return Optional.empty();
+      }
+      Optional<BranchRow> row = rows.lock(connection, ref);
+      if (row.isPresent()) {
+        return Optional.of(judge(connection, ref, row.get()));
+      }
     }
     return Optional.of(
         rows.isForgotten(connection, ref)
@@ -409,7 +431,7 @@ public final class Barrier {
 
   private Optional<BarrierResult<byte[]>> cancel(Connection connection, BranchRef ref)
       throws SQLException {
-    if (rows.moveFromTried(connection, ref, BranchRow.CANCELLED)) {
+    if (!dialect.locksGaps() && rows.moveFromTried(connection, ref, BranchRow.CANCELLED)) {
       return Optional.empty();
     }
     // Waits at the key for a try that has not committed.

@@ -27,13 +27,18 @@ enum BarrierDialect {
       "select extract(epoch from current_timestamp)",
       "delete from %s where started < ? fetch first ? rows only"),
 
-  /** A locking read finds the newest mark at every level. */
-  MARIADB(
+  /**
+   * MySQL and MariaDB. A locking read finds the newest mark at every level. The insert locks an
+   * existing row exclusively, where {@code insert ignore} would share it and let duplicate calls
+   * deadlock. It changes that row, so that its count is 2 whatever the driver's settings.
+   */
+  INNODB(
       "mariadb.sql",
-      "insert ignore into %s (tx, branch, state, epoch, started) values (?, ?, ?, ?, ?)",
+      "insert into %s (tx, branch, state, epoch, started) values (?, ?, ?, ?, ?)"
+          + " on duplicate key update at = at + interval 1 microsecond",
       "select mark from %s_mark where id = 1 lock in share mode",
       "select unix_timestamp()",
-      "delete from %s where started < ? order by started limit ?");
+      "delete from %s where started < ? and tx = ? and branch = ?");
 
   /** What PostgreSQL says where {@link #thenCommit} has not changed one row: a division by zero. */
   static final String NOT_ONE = "22012";
@@ -50,6 +55,11 @@ enum BarrierDialect {
     this.mark = mark;
     this.now = now;
     this.delete = delete;
+  }
+
+  /** Returns whether an update of a missing row or a range blocks inserts of neighbouring keys. */
+  boolean locksGaps() {
+    return this == INNODB;
   }
 
   /** The resource with the tables. */
@@ -85,7 +95,9 @@ enum BarrierDialect {
     return now;
   }
 
-  /** Deletes old rows: parameters are the mark and the limit. */
+  /**
+   * Deletes old rows: parameters are the mark and the limit, or one key if it {@link #locksGaps}.
+   */
   String delete(String table) {
     return delete.formatted(table);
   }

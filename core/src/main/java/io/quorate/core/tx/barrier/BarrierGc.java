@@ -2,6 +2,7 @@ package io.quorate.core.tx.barrier;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -9,6 +10,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
@@ -18,9 +20,10 @@ import javax.sql.DataSource;
  *
  * <p>The collector first raises and commits a watermark, and then deletes the rows below it, in as
  * many transactions as needed. A call that finds no row reads the latest watermark afterwards, so a
- * call whose row was deleted is rejected as {@link BarrierResult.TooOld}. On PostgreSQL and
- * MariaDB, raising the watermark waits for in-flight calls that found no row; other calls are not
- * blocked. After a crash between the two steps, the next run deletes the remaining rows.
+ * call whose row was deleted is rejected as {@link BarrierResult.TooOld}. Raising the watermark may
+ * wait for in-flight calls that found no row. On MySQL and MariaDB new calls queue behind it, so it
+ * waits for one second at most and leaves the rest to the next run. After a crash between the two
+ * steps, the next run deletes the remaining rows.
  *
  * <p>The watermark never decreases, so a watermark in the future would reject every new
  * transaction. Two rules prevent this, one for each clock involved: the requested cutoff must be at
@@ -152,7 +155,11 @@ public final class BarrierGc {
             "update " + table + "_mark set mark = ? where id = 1 and mark < ?")) {
       update.setLong(1, mark);
       update.setLong(2, mark);
-      update.executeUpdate();
+      if (dialect.locksGaps()) {
+        updateUnlessLocked(connection, update);
+      } else {
+        update.executeUpdate();
+      }
     }
     try (PreparedStatement select =
             connection.prepareStatement("select mark from " + table + "_mark where id = 1");
@@ -166,7 +173,50 @@ public final class BarrierGc {
     }
   }
 
+  private static void updateUnlessLocked(Connection connection, PreparedStatement update)
+      throws SQLException {
+    try (Statement session = connection.createStatement()) {
+      session.execute(
+          "set @quorate_wait = @@innodb_lock_wait_timeout, innodb_lock_wait_timeout = 1");
+      try {
+        update.executeUpdate();
+      } catch (SQLException failure) {
+        if (SqlFailures.of(failure) != SqlFailures.BLOCKED) {
+          throw failure;
+        }
+      } finally {
+        session.execute("set innodb_lock_wait_timeout = @quorate_wait, @quorate_wait = null");
+      }
+    }
+  }
+
+  /** A range delete would also lock the rows and gaps that its scan passes. */
+  private int deleteByKey(Connection connection, long mark, int limit) throws SQLException {
+    try (PreparedStatement select =
+            connection.prepareStatement(
+                "select tx, branch from " + table + " where started < ? order by started limit ?");
+        PreparedStatement delete = connection.prepareStatement(dialect.delete(table))) {
+      select.setLong(1, mark);
+      select.setInt(2, limit);
+      connection.setAutoCommit(true); // At SERIALIZABLE, only such a read takes no locks.
+      try (ResultSet row = select.executeQuery()) {
+        while (row.next()) {
+          delete.setLong(1, mark);
+          delete.setString(2, row.getString(1));
+          delete.setString(3, row.getString(2));
+          delete.addBatch();
+        }
+      } finally {
+        connection.setAutoCommit(false);
+      }
+      return (int) Arrays.stream(delete.executeBatch()).filter(count -> count != 0).count();
+    }
+  }
+
   private int delete(Connection connection, long mark, int limit) throws SQLException {
+    if (dialect.locksGaps()) {
+      return deleteByKey(connection, mark, limit);
+    }
     try (PreparedStatement delete = connection.prepareStatement(dialect.delete(table))) {
       delete.setLong(1, mark);
       delete.setInt(2, limit);

@@ -150,6 +150,15 @@ final class BranchRows {
     }
   }
 
+  /** Locks the branch's key without the gap around it, and returns whether its row exists. */
+  boolean lockKey(Connection connection, BranchRef ref) throws SQLException {
+    boolean wasMissing = insert(connection, ref, BranchRow.TRIED);
+    if (wasMissing) {
+      delete(connection, ref);
+    }
+    return !wasMissing;
+  }
+
   /** Reads and locks the row. */
   Optional<BranchRow> lock(Connection connection, BranchRef ref) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(select)) {

@@ -36,6 +36,11 @@ public final class SqlChanges implements SqlWork<byte[]> {
 
   private static final Pattern RETURNING = Pattern.compile("\\breturning\\b");
 
+  private static final Pattern UPSERT =
+      Pattern.compile("(?i)\\bon\\s+duplicate\\s+key\\s+update\\b");
+  private static final Pattern LITERAL = Pattern.compile("'(?:[^'\\\\]|\\\\.)*+'|`[^`]*`");
+  private static final Pattern SEVERAL_ROWS =
+      Pattern.compile("(?i)\\)\\s*,\\s*(row\\s*)?\\(|\\b(select|table)\\b");
   private static final SqlChanges NONE = new SqlChanges(List.of(), new byte[0]);
 
   private final List<Change> changes;
@@ -66,7 +71,7 @@ public final class SqlChanges implements SqlWork<byte[]> {
         if (rows == 0 && refusal != null) {
           throw new Refusal(refusal);
         }
-        if (rows != 1) {
+        if (rows != 1 && !(rows == 2 && isUpsertOfOneRow(sql))) {
           throw new SQLException("%d rows changed (expected: 1) by %s".formatted(rows, sql));
         }
       }
@@ -107,6 +112,22 @@ public final class SqlChanges implements SqlWork<byte[]> {
     List<Change> more = new ArrayList<>(changes);
     more.add(new Change(sql, Arrays.copyOf(values, values.length, Object[].class), null));
     return new SqlChanges(List.copyOf(more), answer);
+  }
+
+  /** MySQL and MariaDB count a row that an upsert has updated twice. */
+  private static boolean isUpsertOfOneRow(String sql) {
+    String[] parts = UPSERT.split(LITERAL.matcher(sql).replaceAll("?"), 2);
+    StringBuilder outermost = new StringBuilder();
+    int depth = 0;
+    for (int i = 0; i < parts[0].length(); i++) {
+      char next = parts[0].charAt(i);
+      depth -= next == ')' ? 1 : 0;
+      if (depth == 0) {
+        outermost.append(next);
+      }
+      depth += next == '(' ? 1 : 0;
+    }
+    return parts.length == 2 && !SEVERAL_ROWS.matcher(outermost).find();
   }
 
   /** Without a second statement or an answer of its own. Cheap: asked for every call. */

@@ -132,6 +132,17 @@ public interface TransactionLog extends AutoCloseable {
   }
 
   /**
+   * Returns a random value that distinguishes this log from others, or an empty string if it cannot
+   * store one. The value is durable before it is first returned, and never changes. Two-phase
+   * commit puts it into the IDs of XA branches.
+   *
+   * @throws LogUnavailableException if the storage fails
+   */
+  default String identity() {
+    return "";
+  }
+
+  /**
    * Flushes queued records, including {@code LAZY} ones, and releases this instance's leases and
    * all other resources. Idempotent. Afterwards, {@link #release} does nothing and every other
    * method throws {@link IllegalStateException}.

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kind of failure behind an {@link SQLException}, for PostgreSQL, H2 and MariaDB.
+ * The kind of failure behind an {@link SQLException}, for PostgreSQL, H2, MySQL and MariaDB.
  *
  * @hidden
  */
@@ -39,10 +39,22 @@ public enum SqlFailures {
   /** Row changed by another transaction: H2; deadlock and changed since the snapshot: MariaDB. */
   private static final Set<Integer> CONTENTION_CODES = Set.of(90131, 1213, 1020);
 
-  /** Lock timeout: H2, MariaDB. */
-  private static final Set<Integer> BLOCKED_CODES = Set.of(50200, 1205);
+  /** Lock timeout: H2, InnoDB; a failed NOWAIT: MySQL. */
+  private static final Set<Integer> BLOCKED_CODES = Set.of(50200, 1205, 3572);
 
   private static final int MARIADB_DUPLICATE = 1062;
+  private static final int MARIADB_KILLED = 1927;
+  private static final int MYSQL_IDLE_TIMEOUT = 4031;
+  private static final int MYSQL_OPTION_PREVENTS = 1290;
+  private static final int MYSQL_READ_ONLY_MODE = 1836;
+
+  /** Returns whether the server or the session cannot write. */
+  public static boolean isReadOnly(SQLException failure) {
+    return READ_ONLY.equals(failure.getSQLState())
+        || failure.getErrorCode() == MYSQL_READ_ONLY_MODE
+        || (failure.getErrorCode() == MYSQL_OPTION_PREVENTS
+            && String.valueOf(failure.getMessage()).contains("read-only"));
+  }
 
   /** What {@code failure} says; the first definite answer among it, its causes and successors. */
   public static SqlFailures of(SQLException failure) {
@@ -73,7 +85,7 @@ public enum SqlFailures {
    * did.
    */
   public static boolean evictIfReadOnly(Connection connection, SQLException failure) {
-    if (!READ_ONLY.equals(failure.getSQLState())) {
+    if (!isReadOnly(failure)) {
       return false;
     }
     try {
@@ -115,7 +127,9 @@ public enum SqlFailures {
         state.startsWith("08")
             || state.startsWith("57P0")
             || state.equals("25P03") // idle_in_transaction_session_timeout
-            || state.equals(READ_ONLY)
+            || isReadOnly(failure)
+            || code == MYSQL_IDLE_TIMEOUT
+            || code == MARIADB_KILLED
             || state.startsWith("53")
             || H2_CONNECTION.contains(code)
             || failure instanceof SQLTransientConnectionException

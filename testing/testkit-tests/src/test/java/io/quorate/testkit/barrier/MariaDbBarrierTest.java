@@ -1,32 +1,18 @@
 package io.quorate.testkit.barrier;
 
-import io.quorate.harness.MariaDb;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import io.quorate.harness.MySql;
+import java.sql.SQLException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 
-/** The barrier on the installed MariaDB, or the one that {@code -Dquorate.mariadb.url} names. */
+/** The barrier on the installed MariaDB. */
 @Tag("integration")
-final class MariaDbBarrierTest extends MariaDbBarrier {
-  private static @Nullable MariaDb server;
-  private static String url = System.getProperty("quorate.mariadb.url", "");
+final class MariaDbBarrierTest extends InnoDbBarrier {
+  private static String url;
 
   @BeforeAll
-  static void start(@TempDir Path directory) throws Exception {
-    if (url.isEmpty()) {
-      server = MariaDb.start(directory.resolve("data"));
-      url = server.create("bank");
-    }
-  }
-
-  @AfterAll
-  static void stop() {
-    if (server != null) {
-      server.close();
-    }
+  static void create() throws SQLException {
+    url = MySql.shared(MySql.Product.MARIADB).newDatabase();
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.quorate.testkit.containers;
 
 import io.quorate.harness.Containers;
-import io.quorate.testkit.barrier.MariaDbBarrier;
+import io.quorate.testkit.barrier.InnoDbBarrier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -9,7 +9,7 @@ import org.testcontainers.mariadb.MariaDBContainer;
 
 /** The barrier on the MariaDB of an image. */
 @Tag("containers")
-final class MariaDbImageBarrierTest extends MariaDbBarrier {
+final class MariaDbImageBarrierTest extends InnoDbBarrier {
   private static MariaDBContainer mariaDb;
 
   @BeforeAll

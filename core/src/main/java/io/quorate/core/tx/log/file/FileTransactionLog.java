@@ -76,6 +76,9 @@ public final class FileTransactionLog implements TransactionLog {
   private final ReentrantLock closing = new ReentrantLock();
   private volatile boolean closed;
 
+  /** Unknown if the caller has opened the write-ahead log. */
+  private volatile @Nullable Disk directory;
+
   private FileTransactionLog(
       WriteAheadLog wal,
       Loader loaded,
@@ -123,7 +126,10 @@ public final class FileTransactionLog implements TransactionLog {
     } catch (WalCorruptException rotten) {
       throw new LogCorruptException(disk.describe(), "", "cannot read " + rotten.lost(), rotten);
     }
-    return over(wal, () -> loader, config, Ticker.system(), InstantSource.system(), threads());
+    FileTransactionLog log =
+        over(wal, () -> loader, config, Ticker.system(), InstantSource.system(), threads());
+    log.directory = disk;
+    return log;
   }
 
   /**
@@ -193,6 +199,18 @@ public final class FileTransactionLog implements TransactionLog {
     journal.requireDurable(position[0]);
     clock.recorded(time[0]);
     return epoch;
+  }
+
+  @Override
+  public String identity() {
+    closing.lock();
+    try {
+      requireOpen();
+      Disk disk = directory;
+      return disk == null ? "" : IdentityFile.readOrCreate(disk);
+    } finally {
+      closing.unlock();
+    }
   }
 
   private static void requirePositive(Duration lease) {

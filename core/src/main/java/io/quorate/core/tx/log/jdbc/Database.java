@@ -253,9 +253,7 @@ final class Database implements AutoCloseable {
 
   /** The same after a failure. A pool may have many read-only connections: each is tried soon. */
   long pauseNanos(int attempt, long startNanos, SQLException failure) {
-    return pauseNanos(
-        SqlFailures.READ_ONLY.equals(failure.getSQLState()) ? 1 + attempt / 16 : attempt,
-        startNanos);
+    return pauseNanos(SqlFailures.isReadOnly(failure) ? 1 + attempt / 16 : attempt, startNanos);
   }
 
   static long nanos() {

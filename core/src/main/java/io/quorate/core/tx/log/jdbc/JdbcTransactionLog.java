@@ -417,6 +417,12 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   }
 
   @Override
+  public String identity() {
+    ensureOpen();
+    return guard.identity();
+  }
+
+  @Override
   public boolean borrowsFrom(DataSource pool) {
     return config.dataSource().equals(pool)
         || (config.dataSource() instanceof DerivedPool copy && copy.origin().equals(pool));

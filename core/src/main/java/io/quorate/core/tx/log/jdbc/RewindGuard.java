@@ -95,11 +95,15 @@ final class RewindGuard implements RewindDetector.Storage {
     database.transact("repair", connection -> Statements.update(connection, insert, shard));
   }
 
+  String identity() {
+    return isPostgres
+        ? database.query("identity", new IdentityTable(shard, names)::readOrCreate)
+        : "";
+  }
+
   private Reading reading(Row row, Reading known) {
     String identity =
-        !isPostgres || row.server().equals(known.server())
-            ? known.identity()
-            : database.query("identity", new IdentityTable(shard, names)::readOrCreate);
+        !isPostgres || row.server().equals(known.server()) ? known.identity() : identity();
     return new Reading(identity, row.server(), row.number(), row.renewals(), row.holder());
   }
 

@@ -4,17 +4,20 @@ import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.core.internal.tx.MySqlServer;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.harness.MySql;
 import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 import javax.sql.XAConnection;
+import javax.sql.XADataSource;
 import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,13 +27,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.mariadb.jdbc.MariaDbDataSource;
 
-/** MariaDB beside PostgreSQL, wherever it runs. */
+/** MySQL or MariaDB beside PostgreSQL, wherever it runs. */
 @Timeout(300)
-abstract class MariaDbBranches {
+abstract class InnoDbBranches {
   @TempDir Path directory;
-  private MariaDbDataSource maria;
+  private DataSource maria;
   private DataSource postgres;
   private Participant atMaria;
   private Participant atPostgres;
@@ -38,13 +40,13 @@ abstract class MariaDbBranches {
   private TwoPhaseCoordinator coordinator;
 
   /** A JDBC URL with user and password. */
-  abstract String url();
+  abstract String url() throws SQLException;
 
   @BeforeEach
   void open() throws Exception {
-    maria = new MariaDbDataSource(url());
+    maria = MySql.dataSource(url());
     postgres = Postgres.shared().newDatabase();
-    atMaria = Participant.xa("maria", maria);
+    atMaria = Participant.xa("maria", (XADataSource) maria);
     atPostgres = Participant.postgres("postgres", postgres);
     Sql.execute(
         maria,
@@ -83,7 +85,7 @@ abstract class MariaDbBranches {
   @Tag("trap-37")
   void a_branch_whose_connection_lives_is_not_taken_for_ended() throws Exception {
     BranchId id = new BranchId(new TxId("bank.0.1"), "maria");
-    XAConnection owner = maria.getXAConnection();
+    XAConnection owner = ((XADataSource) maria).getXAConnection();
     XAResource resource = owner.getXAResource();
     Connection connection = owner.getConnection();
     resource.start(id.xid(), XAResource.TMNOFLAGS);
@@ -91,10 +93,12 @@ abstract class MariaDbBranches {
     resource.end(id.xid(), XAResource.TMSUCCESS);
     assertThat(resource.prepare(id.xid())).isEqualTo(XAResource.XA_OK);
 
-    assertThat(atMaria.store().finish(id, true, new byte[0], 5))
-        .isInstanceOf(Verdict.Unknown.class)
-        .asString()
-        .contains("still prepared");
+    if (MySqlServer.isMariaDb(connection)) { // MySQL detaches a branch when it is prepared.
+      assertThat(atMaria.store().finish(id, true, new byte[0], 5))
+          .isInstanceOf(Verdict.Unknown.class)
+          .asString()
+          .contains("still prepared");
+    }
 
     owner.close();
     await().until(() -> atMaria.store().finish(id, true, new byte[0], 1) instanceof Verdict.Ok);

@@ -11,7 +11,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 
 /** The barrier on a MariaDB, wherever it runs. */
-public abstract class MariaDbBarrier extends BarrierRaces {
+public abstract class InnoDbBarrier extends BarrierRaces {
   private HikariDataSource pool;
 
   /** A JDBC URL with user and password. */

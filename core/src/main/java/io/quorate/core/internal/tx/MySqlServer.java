@@ -1,0 +1,59 @@
+package io.quorate.core.internal.tx;
+
+import io.quorate.core.tx.sql.SqlFailures;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Checks on a MySQL or MariaDB server. */
+public final class MySqlServer {
+  private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)");
+
+  private MySqlServer() {}
+
+  /** Returns whether the server is MariaDB, whichever driver is connected to it. */
+  public static boolean isMariaDb(Connection connection) throws SQLException {
+    return connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
+  }
+
+  /** Fails if the server is older than the given version of its product. */
+  public static void requireVersion(Connection connection, String mysql, String mariaDb)
+      throws SQLException {
+    String actual = value(connection, "select version()");
+    if (Arrays.compare(parse(actual), parse(isMariaDb(connection) ? mariaDb : mysql)) < 0) {
+      throw new SQLException(
+          "server version: %s (expected: at least MySQL %s or MariaDB %s)"
+              .formatted(actual, mysql, mariaDb),
+          "0A000");
+    }
+  }
+
+  private static int[] parse(String version) {
+    Matcher numbers = VERSION.matcher(version);
+    return numbers.lookingAt()
+        ? IntStream.rangeClosed(1, 3).map(i -> Integer.parseInt(numbers.group(i))).toArray()
+        : new int[0];
+  }
+
+  /** Fails on a replica or a demoted primary, whose data may be stale. */
+  public static void requireWritable(Connection connection) throws SQLException {
+    if (!Set.of("0", "OFF").contains(value(connection, "select @@read_only"))) {
+      throw new SQLException(
+          "the server is read-only (expected: the primary)", SqlFailures.READ_ONLY);
+    }
+  }
+
+  private static String value(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(sql)) {
+      row.next();
+      return row.getString(1);
+    }
+  }
+}

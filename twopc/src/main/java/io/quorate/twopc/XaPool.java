@@ -1,0 +1,100 @@
+package io.quorate.twopc;
+
+import io.quorate.core.time.Ticker;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.concurrent.LinkedBlockingDeque;
+import javax.sql.XAConnection;
+import javax.sql.XADataSource;
+
+/**
+ * Keeps up to {@value #IDLE_MAX} idle XA connections. One that has been idle for a while is tested
+ * before it is used. Thread-safe.
+ */
+final class XaPool {
+  static final int VALID_SECONDS_MAX = 5;
+
+  /** Bounds how long a connection stays with a server after its host name has moved to another. */
+  static final Duration LIFETIME = Duration.ofMinutes(30);
+
+  private static final int IDLE_MAX = 32;
+  private static final long UNTESTED_NANOS = Duration.ofMillis(500).toNanos();
+
+  /** A physical connection. */
+  record Entry(XAConnection connection, boolean isMySql, long openedNanos) {
+    void discard() {
+      try {
+        connection.close();
+      } catch (Throwable gone) {
+        // Closed or broken, it is not used again.
+      }
+    }
+
+    private boolean works() {
+      try (Connection handle = connection.getConnection()) {
+        return handle.isValid(VALID_SECONDS_MAX);
+      } catch (Throwable broken) {
+        return false;
+      }
+    }
+  }
+
+  private record Idle(Entry entry, long sinceNanos) {}
+
+  private final XADataSource source;
+  private final Ticker ticker;
+  private final Deque<Idle> idle = new LinkedBlockingDeque<>(IDLE_MAX);
+  private volatile boolean closed;
+
+  XaPool(XADataSource source, Ticker ticker) {
+    this.source = source;
+    this.ticker = ticker;
+  }
+
+  Entry borrow() throws SQLException {
+    for (Idle next = idle.pollLast(); next != null; next = idle.pollLast()) {
+      long now = ticker.nanos();
+      Entry entry = next.entry();
+      if (now - entry.openedNanos() < LIFETIME.toNanos()
+          && (now - next.sinceNanos() < UNTESTED_NANOS || entry.works())) {
+        return entry;
+      }
+      entry.discard();
+    }
+    return open();
+  }
+
+  private Entry open() throws SQLException {
+    Entry opened = new Entry(source.getXAConnection(), false, ticker.nanos());
+    try (Connection handle = opened.connection().getConnection()) {
+      if (SqlDialect.of(handle) != SqlDialect.MYSQL) {
+        return opened;
+      }
+      handle.setAutoCommit(true);
+      MySqlBranch.requireRecoverable(handle);
+      return new Entry(opened.connection(), true, opened.openedNanos());
+    } catch (Throwable failed) {
+      opened.discard();
+      throw failed;
+    }
+  }
+
+  void giveBack(Entry entry) {
+    if (closed || !idle.offer(new Idle(entry, ticker.nanos()))) {
+      entry.discard();
+    }
+  }
+
+  void discardIdle() {
+    for (Idle next = idle.poll(); next != null; next = idle.poll()) {
+      next.entry().discard();
+    }
+  }
+
+  void close() {
+    closed = true;
+    discardIdle();
+  }
+}
