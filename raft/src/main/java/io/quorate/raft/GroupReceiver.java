@@ -66,11 +66,17 @@ record GroupReceiver(Map<Integer, JoinedGroup> groups, EventLoop loop) implement
 
   @Override
   public CompletableFuture<ByteBuffer> answer(int group, long from, ByteBuffer question) {
+    return answer(group, from, question, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public CompletableFuture<ByteBuffer> answer(
+      int group, long from, ByteBuffer question, long stamp) {
     JoinedGroup joined = groups.get(group);
     return joined == null
         ? CompletableFuture.failedFuture(
             new TransportException(false, "group %d is not on this node".formatted(group), null))
-        : joined.node().answer(question);
+        : joined.node().answer(question, stamp);
   }
 
   /** Stores a snapshot from the leader, then passes its message to the replica. */

@@ -49,6 +49,17 @@ final class GroupStores {
     }
   }
 
+  /** Keeps a group that could not be joined for the next attempt. */
+  void putBack(int group, StoredReplica unused) {
+    lock.lock();
+    try {
+      taken.remove(group);
+      early.put(group, () -> unused);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private StoredReplica open(int group, Membership members) {
     return StoredReplica.open(
         store, group, SnapshotMark.beginning(members), snapshots(directory, group));

@@ -7,6 +7,7 @@ import io.quorate.raft.core.RoleChange;
 import io.quorate.raft.core.Status;
 import io.quorate.raft.internal.Answers;
 import io.quorate.raft.internal.GroupRunner;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.internal.telemetry.GroupTelemetry;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.membership.MembershipChange;
@@ -120,7 +121,7 @@ public final class RaftNode {
   private <T> void tell(Consumer<T> listener, T change) {
     try {
       listener.accept(change);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOG.error("raft.listener.failed node={} group={} change={}", self, group, change, e);
     }
   }
@@ -161,7 +162,7 @@ public final class RaftNode {
       Supplier<CompletableFuture<byte[]>> call =
           () ->
               transport
-                  .call(group, refused.leader(), command.slice())
+                  .call(group, refused.leader(), command.slice(), runner.stamp())
                   .handleAsync(
                       (answer, failure) -> {
                         if (failure == null) {
@@ -176,7 +177,11 @@ public final class RaftNode {
   }
 
   /** Handles a proposal that another node has forwarded; it is not forwarded again. */
-  CompletableFuture<ByteBuffer> answer(ByteBuffer command) {
+  CompletableFuture<ByteBuffer> answer(ByteBuffer command, long stamp) {
+    if (IdentityStamp.areForeign(runner.stamp(), stamp)) {
+      return CompletableFuture.completedFuture(
+          Answers.failed(new RaftException.Refused(Refusal.NOT_LEADER, 0)));
+    }
     CompletableFuture<byte[]> here =
         runner.propose(new Proposal(command, new CompletableFuture<>()));
     return (telemetry == null ? here : telemetry.forwarded(here))

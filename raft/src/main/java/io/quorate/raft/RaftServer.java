@@ -247,7 +247,14 @@ public final class RaftServer implements AutoCloseable {
       throw new IllegalStateException("group: %d is open (expected: once)".formatted(group));
     }
     StoredReplica stored = stores.take(group, members);
-    StateMachine opened = DurableStore.open(machine, group, stored.restored(), stored);
+    StateMachine opened;
+    try {
+      DurableStore.requireRestorable(machine, stored.restored(), stored);
+      opened = DurableStore.open(machine, group, stored.restored(), stored);
+    } catch (RuntimeException | Error refused) {
+      stores.putBack(group, stored);
+      throw refused;
+    }
     EventLoop apply =
         EventLoop.plain("quorate-raft-apply-%d-%d".formatted(config.node(), group), this::failed);
     GroupRunner runner =

@@ -14,9 +14,11 @@ import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.session.SessionClient;
 import io.quorate.raft.session.SessionMachine;
 import io.quorate.raft.transport.local.LocalNetwork;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -186,9 +189,16 @@ class DurableMachineTest {
   @Test
   void store_that_is_older_than_the_compacted_log_is_refused() {
     countToThree(start(1, "a", Membership.of(1), Map.of()));
+    Store current = new Store(store(1).synced);
     assertThatThrownBy(() -> start(1, "a", Membership.of(1), Map.of()))
         .isInstanceOf(StateMismatchException.class)
         .hasMessageContaining("ends at entry 0");
+    RaftServer server = requireNonNull(servers.get(1L));
+    ReplicaConfig config = ReplicaConfig.of(CoreConfig.defaults(1), 0);
+    assertThatThrownBy(() -> server.join(config, Membership.NONE, new Group.Words()))
+        .hasMessageContaining("it is in memory");
+    RaftNode retried = server.join(config, Membership.NONE, SessionMachine.durable(current, 10));
+    assertThat(get(retried.read(() -> current.count))).isEqualTo(3);
   }
 
   @Test
@@ -209,5 +219,71 @@ class DurableMachineTest {
   void wrapper_that_would_hide_the_durability_is_rejected() {
     assertThatThrownBy(() -> new SessionMachine(new Store(Map.of()), 10))
         .hasMessageContaining("SessionMachine.durable");
+  }
+
+  private Path snapshotOf(RaftNode node) {
+    node.snapshot();
+    File folder = directory.resolve("a/snapshots-0").toFile();
+    Supplier<File[]> files = () -> folder.listFiles((in, name) -> name.endsWith(".snapshot"));
+    await().until(() -> files.get().length > 0);
+    return files.get()[0].toPath();
+  }
+
+  private static void flipBit(Path file, int offset) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[Math.floorMod(offset, bytes.length)] ^= 1;
+    Files.write(file, bytes);
+  }
+
+  @Test
+  void restored_backup_has_a_new_identity_before_it_touches_a_store() throws IOException {
+    RaftNode node = start(1, "a", Membership.of(1), Map.of());
+    countToThree(node);
+    Path backup = snapshotOf(node);
+    Files.copy(
+        backup,
+        Files.createDirectories(directory.resolve("b/snapshots-0")).resolve(backup.getFileName()));
+
+    assertThatThrownBy(() -> start(1, "b", Membership.NONE, store(1).synced))
+        .hasMessageContaining("identity");
+    assertThat(get(start(1, "b", Membership.NONE, Map.of()).read(() -> store(1).count)))
+        .isEqualTo(3);
+  }
+
+  @Test
+  void flipped_bits_in_checkpoint_and_identity_are_tolerated() throws IOException {
+    countToThree(start(1, "a", Membership.of(1), Map.of()));
+    servers.remove(1L).close();
+    flipBit(directory.resolve("a/snapshots-0/checkpoint"), 9);
+    flipBit(directory.resolve("a/snapshots-0/identity"), 9);
+
+    assertThat(get(start(1, "a", Membership.NONE, store(1).synced).read(() -> store(1).count)))
+        .isEqualTo(3);
+  }
+
+  @Test
+  void corrupt_snapshot_is_replaced_for_the_follower_that_needs_it() throws IOException {
+    RaftNode first = start(1, "a", Membership.of(1), Map.of());
+    get(first.read(() -> 0));
+    get(first.changeMembership(List.of(new MembershipChange.AddLearner(2))));
+    countToThree(first);
+    flipBit(snapshotOf(first), -1);
+
+    assertThat(get(start(2, "b", Membership.NONE, Map.of()).read(() -> store(2).count)))
+        .isEqualTo(3);
+  }
+
+  @Test
+  void proposal_is_not_forwarded_into_another_group() {
+    RaftNode first = start(1, "a", Membership.of(1), Map.of());
+    countToThree(first);
+    RaftNode learner = start(2, "b", Membership.NONE, Map.of());
+    get(first.changeMembership(List.of(new MembershipChange.AddLearner(2))));
+    get(learner.read(() -> 0));
+    countToThree(start(1, "c", Membership.of(1), Map.of()));
+
+    assertThatThrownBy(() -> learner.propose(SessionMachine.plain(new byte[1])).join())
+        .hasCauseInstanceOf(RaftException.Refused.class);
+    assertThat(store(1).applied).isEqualTo(3);
   }
 }

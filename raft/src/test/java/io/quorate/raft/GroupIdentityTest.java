@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.raft.membership.Membership;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -37,13 +38,18 @@ class GroupIdentityTest {
     }
   }
 
-  @Test
-  void node_of_another_group_is_refused_until_it_is_emptied(@TempDir Path files) throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void node_of_another_group_is_refused_until_it_is_emptied(
+      boolean hasIdentity, @TempDir Path files) throws Exception {
     fill(files.resolve("home"), "tea");
     fill(files.resolve("other"), "coffee");
     Path third = files.resolve("home/node-3");
     Files.move(third, files.resolve("lost"));
     Files.move(files.resolve("other/node-3"), third);
+    if (!hasIdentity) {
+      Files.delete(third.resolve("snapshots-0/identity"));
+    }
     try (Group group = Group.of(files.resolve("home"), 1, 2, 3)) {
       long lastIndex = get(group.node(3).status()).lastIndex();
       group.put("milk");
@@ -59,19 +65,22 @@ class GroupIdentityTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void nodes_with_entries_but_no_identity_agree_on_one(int nodesWithout, @TempDir Path files)
-      throws Exception {
+  @Test
+  void nodes_with_entries_but_no_identity_agree_on_one(@TempDir Path files) throws Exception {
     fill(files, "tea");
-    for (int id = 1; id <= nodesWithout; id++) {
-      Files.delete(files.resolve("node-" + id + "/snapshots-0/identity"));
-    }
-    try (Group group = Group.of(files, 1, 2, 3)) {
-      group.node(1).campaign();
-      awaitOneIdentity(group);
-      group.put("milk");
-      assertThat(group.settled(2).values()).containsOnly(List.of("tea", "milk"));
+    List<String> words = new ArrayList<>(List.of("tea"));
+    // An upgrade, and then a crash before two nodes have stored the new identity.
+    for (int nodesWithout : List.of(3, 2)) {
+      for (int id = 1; id <= nodesWithout; id++) {
+        Files.deleteIfExists(files.resolve("node-" + id + "/snapshots-0/identity"));
+      }
+      try (Group group = Group.of(files, 1, 2, 3)) {
+        group.node(1).campaign();
+        awaitOneIdentity(group);
+        words.add("milk " + nodesWithout);
+        group.put(words.getLast());
+        assertThat(group.settled(words.size()).values()).containsOnly(words);
+      }
     }
   }
 }

@@ -87,6 +87,19 @@ public final class DurableStore implements StateMachine {
     return store;
   }
 
+  /** Rejects a state machine in memory if only a durable one has the compacted entries. */
+  public static void requireRestorable(StateMachine machine, Restored log, SnapshotVault vault) {
+    if (!(machine instanceof DurableStateMachine) && log.snapshot().index() > 0) {
+      try {
+        vault.open(log.snapshot()).close();
+      } catch (IOException noSnapshot) {
+        throw new StateMismatchException(
+            "it is in memory (expected: the durable one that contains entry %d, or a snapshot of that)"
+                .formatted(log.snapshot().index()));
+      }
+    }
+  }
+
   /** Returns the last entry that the store contained when it was opened. */
   public long openedIndex() {
     return openedIndex;
@@ -111,7 +124,7 @@ public final class DurableStore implements StateMachine {
           "it belongs to the group with identity %s (expected: %s)"
               .formatted(IdentityStamp.text(identity), IdentityStamp.text(stamp)));
     }
-    identity = stamp;
+    identity = IdentityStamp.finalized(stamp);
   }
 
   /** Returns whether the store is tied to this identity, or to none. */

@@ -273,4 +273,9 @@ public final class GroupRunner {
   private Replica replica() {
     return requireNonNull(replica, "replica");
   }
+
+  /** Returns the stamp of this node's messages; any thread. */
+  public long stamp() {
+    return replica().stamp();
+  }
 }

@@ -4,8 +4,8 @@ import java.util.HexFormat;
 
 /**
  * Encodes what a node knows of its group's identity as one number, which accompanies its messages
- * and is stored with its snapshots. The upper 63 bits are the identity, and the lowest is set once
- * it is final.
+ * and is stored with its snapshots. The upper 62 bits are the identity, the next is {@link #MIXED},
+ * and the lowest is set once the identity is final.
  */
 public final class IdentityStamp {
   /** The sender runs an earlier release, or its transport carries no stamps. */
@@ -14,11 +14,30 @@ public final class IdentityStamp {
   /** The node has no identity yet. */
   public static final long NONE = 1;
 
+  /** A flag: the group has had a member without stamps, which may hold entries but no identity. */
+  public static final long MIXED = 2;
+
   private IdentityStamp() {}
+
+  /** Returns whether two nodes are known to have unrelated histories. */
+  public static boolean areForeign(long one, long other) {
+    return excludes(one, other) || excludes(other, one);
+  }
+
+  private static boolean excludes(long stamp, long other) {
+    return isFinal(stamp)
+        && provisional(stamp) != provisional(other)
+        && (isFinal(other) || (isMixed(other) && !isMixed(stamp)));
+  }
+
+  /** Returns whether the stamp has the flag {@link #MIXED}. */
+  public static boolean isMixed(long stamp) {
+    return (stamp & MIXED) != 0;
+  }
 
   /** Returns a provisional identity from random bits. */
   public static long create(long random) {
-    return provisional(random | 2);
+    return provisional(random | 4);
   }
 
   /** Returns whether a stamp names an identity. */
@@ -33,12 +52,12 @@ public final class IdentityStamp {
 
   /** Returns the same identity, not yet final. */
   public static long provisional(long stamp) {
-    return stamp & ~1L;
+    return stamp & ~3L;
   }
 
   /** Returns the same identity as a final one. */
   public static long finalized(long stamp) {
-    return stamp | 1;
+    return provisional(stamp) | 1;
   }
 
   /** Returns whether both name an identity, and not the same. */
@@ -48,6 +67,6 @@ public final class IdentityStamp {
 
   /** Returns a final identity as text; empty for any other stamp. */
   public static String text(long stamp) {
-    return isFinal(stamp) ? HexFormat.of().toHexDigits(stamp >>> 1) : "";
+    return isFinal(stamp) ? HexFormat.of().toHexDigits(stamp >>> 2) : "";
   }
 }

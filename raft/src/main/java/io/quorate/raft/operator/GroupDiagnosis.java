@@ -198,7 +198,7 @@ record GroupDiagnosis(
           + " and certificates in both directions";
     }
     if ("snapshot".equals(best().followers().get(node.id()))) {
-      return "is receiving a snapshot: wait";
+      return "is receiving a snapshot: wait, unless the leader logs raft.snapshot.failed";
     }
     if (kind.equals(NodeReport.JOINING)) {
       return "is joining, and votes once it has caught up: wait";

@@ -304,7 +304,10 @@ final class Applier {
 
   /** Like {@link #snapshot}, but only records that the durable machine contains these entries. */
   void checkpoint(SnapshotMark mark, long keptIndex, SnapshotVault vault, Consumer<Boolean> done) {
-    afterSync(done, () -> write(mark, done, () -> vault.checkpoint(mark, keptIndex)));
+    afterSync(
+        done,
+        () ->
+            lanes.slow().execute(() -> save(mark, done, () -> vault.checkpoint(mark, keptIndex))));
   }
 
   /**

@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * so it has either this identity or none. A leader that has entries but no identity, as after an
  * upgrade, waits for the stamps of all members, and reuses a final identity that it finds among
  * them. Two nodes of one group therefore never have different final identities.
+ *
+ * <p>A directory of an earlier release has entries but no identity. Only a group that has had such
+ * a member accepts it.
  */
 final class GroupIdentity {
   private static final Logger LOG = LoggerFactory.getLogger(GroupIdentity.class);
@@ -42,7 +45,7 @@ final class GroupIdentity {
   /** The nodes whose latest message as a leader was accepted. Read by the transport's threads. */
   private final Set<Long> snapshotSenders = ConcurrentHashMap.newKeySet();
 
-  private long stamp;
+  private volatile long stamp;
   private long stored;
   private long adoptedTerm;
 
@@ -70,7 +73,7 @@ final class GroupIdentity {
     this.lanes = lanes;
     this.onFinal = onFinal;
     candidate = IdentityStamp.create(random);
-    stored = IdentityStamp.isPresent(vault.identity()) ? vault.identity() : IdentityStamp.NONE;
+    stored = vault.identity() == IdentityStamp.ABSENT ? IdentityStamp.NONE : vault.identity();
     stamp = stored;
   }
 
@@ -97,7 +100,7 @@ final class GroupIdentity {
 
   /** Returns whether the sender of any kind of message may belong to this group. */
   boolean admits(long from, long theirs) {
-    if (!IdentityStamp.isFinal(stamp) || !IdentityStamp.isFinal(theirs) || stamp == theirs) {
+    if (!IdentityStamp.areForeign(stamp, theirs)) {
       if (!foreign.isEmpty()) {
         foreign.remove(from);
       }
@@ -125,6 +128,14 @@ final class GroupIdentity {
     }
     boolean isFromLeader =
         message instanceof Message.Append || message instanceof Message.Heartbeat;
+    boolean isHeartbeat =
+        message instanceof Message.Heartbeat || message instanceof Message.HeartbeatAck;
+    if (IdentityStamp.isPresent(stamp)
+        && isHeartbeat
+        && (theirs == IdentityStamp.ABSENT
+            || (IdentityStamp.isMixed(theirs) && IdentityStamp.isPresent(theirs)))) {
+      set(stamp | IdentityStamp.MIXED);
+    }
     if (IdentityStamp.isFinal(stamp)) {
       // A member with an outdated provisional identity cannot win an election, but its replies
       // count.
@@ -192,13 +203,19 @@ final class GroupIdentity {
       return;
     }
     if (!IdentityStamp.isPresent(stamp)) {
-      set(stamps.stream().filter(IdentityStamp::isFinal).findFirst().orElse(candidate));
-    } else if (stamps.stream().allMatch(each -> IdentityStamp.provisional(each) == stamp)) {
+      set(
+          stamps.stream()
+              .filter(IdentityStamp::isFinal)
+              .findFirst()
+              .orElse(candidate | IdentityStamp.MIXED));
+    } else if (stamps.stream()
+        .allMatch(each -> IdentityStamp.provisional(each) == IdentityStamp.provisional(stamp))) {
       set(IdentityStamp.finalized(stamp));
     }
   }
 
-  private void set(long next) {
+  private void set(long identity) {
+    long next = identity | (stamp & IdentityStamp.MIXED);
     if (next != stamp) {
       stamp = next;
       store();

@@ -128,7 +128,7 @@ public final class Replica {
             config.applyBytesMax(),
             this::pump,
             this::stop);
-    snapshots = new Snapshots(this, core, applying, store, vault, config.snapshotBytes());
+    snapshots = new Snapshots(this, core, applying, store, vault, config, ticker);
     admission = new Admission(config, core, store, vault);
     reads = new ReadQueue(config.core().readsMax(), applying::queuedReads);
     removal = new RemovalWatch(core, config.core().electionTimeout(), ticker.nanos());
@@ -233,6 +233,11 @@ public final class Replica {
    */
   public boolean acceptsSnapshotFrom(long node) {
     return identity.acceptsSnapshotFrom(node);
+  }
+
+  /** Returns the stamp of this node's messages. May be called from any thread. */
+  public long stamp() {
+    return identity.stamp();
   }
 
   /** Starts an election immediately. */
@@ -502,10 +507,6 @@ public final class Replica {
   }
 
   // The methods below are called by the effects of a step.
-
-  long stamp() {
-    return identity.stamp();
-  }
 
   void provideSnapshot(Runnable ready) {
     snapshots.provide(ready);

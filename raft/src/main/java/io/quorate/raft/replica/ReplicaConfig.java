@@ -32,8 +32,9 @@ public record ReplicaConfig(
   public static final int COMMAND_OVERHEAD_BYTES = 256;
 
   /**
-   * The default of {@link #snapshotBytes}: about 64 MiB or, for a state machine in memory, the size
-   * of its last snapshot if that is larger. Every other value is a fixed threshold.
+   * The default of {@link #snapshotBytes}: 16 MiB for a durable state machine. For one in memory,
+   * about 64 MiB or the size of its last snapshot if that is larger. Every other value is a fixed
+   * threshold.
    */
   public static final long SNAPSHOT_BYTES_AUTOMATIC = (64 << 20) - 1;
 

@@ -1,5 +1,6 @@
 package io.quorate.raft.replica;
 
+import io.quorate.core.time.Ticker;
 import io.quorate.raft.core.Input;
 import io.quorate.raft.core.RaftCore;
 import io.quorate.raft.core.Status;
@@ -14,22 +15,31 @@ import java.util.function.Consumer;
  * machine, by a checkpoint. Such a machine writes a snapshot only on request. Used on the loop.
  */
 final class Snapshots {
+  /** A checkpoint copies nothing, and frequent ones shorten the log that a restart reads. */
+  private static final long CHECKPOINT_BYTES = 16 << 20;
+
+  private static final int DOUBLINGS_MAX = 4;
+
   private final Replica replica;
   private final RaftCore core;
   private final Applier applying;
   private final ReplicaStore store;
   private final SnapshotVault vault;
   private final long everyBytes;
+  private final Ticker ticker;
+  private final long backoffNanos;
+
+  /** Requested snapshots that have failed in a row, and when the next may start. */
+  private int failures;
+
+  private long retryNanos;
 
   /** The bytes that were applied since the last snapshot was started. */
   private long bytes;
 
   private boolean isTaking;
 
-  /**
-   * The callbacks that wait for a snapshot of a durable machine, and run whether it succeeds or
-   * not.
-   */
+  /** The callbacks that wait for a snapshot, and run whether it succeeds or not. */
   private final List<Runnable> requests = new ArrayList<>();
 
   /** The last snapshot that a durable machine has restored, until a checkpoint has replaced it. */
@@ -44,13 +54,16 @@ final class Snapshots {
       Applier applying,
       ReplicaStore store,
       SnapshotVault vault,
-      long everyBytes) {
+      ReplicaConfig config,
+      Ticker ticker) {
+    this.ticker = ticker;
+    this.backoffNanos = config.core().electionTimeout().toNanos();
     this.replica = replica;
     this.core = core;
     this.applying = applying;
     this.store = store;
     this.vault = vault;
-    this.everyBytes = everyBytes;
+    this.everyBytes = config.snapshotBytes();
   }
 
   void takeSoon() {
@@ -63,12 +76,8 @@ final class Snapshots {
 
   /** Runs the callback when there is a snapshot to send, or the attempt to write one has failed. */
   void provide(Runnable ready) {
-    if (applying.durable() == null) {
-      ready.run();
-    } else {
-      requests.add(ready);
-      applied(0);
-    }
+    requests.add(ready);
+    applied(0);
   }
 
   private void coverSoon() {
@@ -95,16 +104,23 @@ final class Snapshots {
    * does.
    */
   private long thresholdBytes() {
-    boolean grows =
-        everyBytes == ReplicaConfig.SNAPSHOT_BYTES_AUTOMATIC && applying.durable() == null;
-    return grows ? Math.max(everyBytes, applying.snapshotBytes()) : everyBytes;
+    if (everyBytes != ReplicaConfig.SNAPSHOT_BYTES_AUTOMATIC) {
+      return everyBytes;
+    }
+    return applying.durable() == null
+        ? Math.max(everyBytes, applying.snapshotBytes())
+        : CHECKPOINT_BYTES;
+  }
+
+  private boolean isRequestDue() {
+    return !requests.isEmpty() && (failures == 0 || ticker.nanos() - retryNanos >= 0);
   }
 
   /** Records that further bytes were passed to the state machine, and starts what is due. */
   void applied(long more) {
     bytes += more;
     long index = replica.handedIndex();
-    boolean isRequested = !requests.isEmpty() || restoredIndex > 0;
+    boolean isRequested = isRequestDue() || restoredIndex > 0;
     if (isTaking || !(isRequested || (bytes >= thresholdBytes() && isWanted(index)))) {
       return;
     }
@@ -124,8 +140,8 @@ final class Snapshots {
   private void take(SnapshotMark mark, long baseIndex) {
     isTaking = true;
     bytes = 0;
-    List<Runnable> served = List.copyOf(requests);
-    requests.clear();
+    List<Runnable> served = isRequestDue() ? List.copyOf(requests) : List.of();
+    requests.subList(0, served.size()).clear();
     Consumer<Boolean> done =
         saved -> {
           isTaking = false;
@@ -134,6 +150,10 @@ final class Snapshots {
             store.snapshotTaken(mark);
             replica.step(new Input.SnapshotTaken(mark));
             replica.compact(compactIndex);
+          }
+          if (!served.isEmpty()) {
+            retryNanos = ticker.nanos() + (backoffNanos << Math.min(failures, DOUBLINGS_MAX));
+            failures = saved ? 0 : failures + 1;
           }
           served.forEach(Runnable::run);
         };

@@ -73,7 +73,8 @@ public final class SessionClient {
 
   /**
    * Opens a new session that proposes its commands through the given function, which must behave
-   * like {@link RaftNode#propose}.
+   * like {@link RaftNode#propose}. In particular, a remote call is retried only if its transport
+   * errors are reported as {@link RaftException.Unknown}.
    */
   public static CompletableFuture<SessionClient> open(
       Function<byte[], CompletableFuture<byte[]>> proposer, Timers timers, Duration pause) {

@@ -4,20 +4,23 @@ import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that is replaced atomically: {@code version 1 | content | CRC32C 4}. Earlier releases
- * ignore it.
+ * A file that is replaced atomically. It has two copies of {@code version 1 | length 4 | content |
+ * padding | CRC32C 4}, in separate blocks. Earlier releases ignore it.
  */
 record SmallFile(Disk disk, String name) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
   private static final byte VERSION = 1;
   private static final int BYTES_MAX = 1 << 20;
+  private static final int BLOCK_BYTES = 4096;
+  private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
-  /** Returns the content; empty if the file is missing or corrupt. */
+  /** Returns the content; empty if the file is missing. Fails if both copies are corrupt. */
   Optional<ByteBuffer> read() throws IOException {
     if (!disk.list().contains(name)) {
       return Optional.empty();
@@ -25,24 +28,31 @@ record SmallFile(Disk disk, String name) {
     try (DiskFile file = disk.openForReading(name)) {
       ByteBuffer all = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
       file.read(all, 0);
-      int end = all.capacity() - Integer.BYTES;
-      if (end < 1 || all.getInt(end) != SnapshotFile.crc(all.slice(0, end))) {
-        LOG.warn("raft.snapshot.damaged file={} cause=checksum", name);
-        return Optional.empty();
+      int half = all.capacity() / 2;
+      int end = half - Integer.BYTES;
+      for (ByteBuffer copy : List.of(all.slice(0, half), all.slice(half, half))) {
+        if (end < HEADER_BYTES || copy.getInt(end) != SnapshotFile.crc(copy.slice(0, end))) {
+          LOG.warn("raft.snapshot.damaged file={} cause=checksum", name);
+        } else if (copy.get(0) != VERSION) {
+          throw new StoreFormatException(
+              disk.describe(), name + ": version", copy.get(0), "<= " + VERSION);
+        } else {
+          return Optional.of(copy.slice(HEADER_BYTES, copy.getInt(1)));
+        }
       }
-      if (all.get(0) != VERSION) {
-        throw new StoreFormatException(
-            disk.describe(), name + ": version", all.get(0), "<= " + VERSION);
-      }
-      return Optional.of(all.slice(1, end - 1));
+      throw new IOException(
+          name + ": both copies are corrupt (expected: an intact file, or an emptied node)");
     }
   }
 
   /** Replaces the content; durable on return. One thread at a time. */
   void write(ByteBuffer content) throws IOException {
+    int half =
+        Math.ceilDiv(HEADER_BYTES + content.remaining() + Integer.BYTES, BLOCK_BYTES) * BLOCK_BYTES;
+    int end = half - Integer.BYTES;
     ByteBuffer all =
-        ByteBuffer.allocate(1 + content.remaining() + Integer.BYTES).put(VERSION).put(content);
-    all.putInt(SnapshotFile.crc(all.slice(0, all.position()))).flip();
+        ByteBuffer.allocate(2 * half).put(VERSION).putInt(content.remaining()).put(content);
+    all.putInt(end, SnapshotFile.crc(all.slice(0, end))).put(half, all.array(), 0, half).clear();
     String temporary = name + ".tmp";
     if (disk.list().contains(temporary)) {
       disk.delete(temporary);

@@ -169,6 +169,17 @@ public final class SnapshotStore {
     return !unverified.contains(mark.index());
   }
 
+  /** Fails if a snapshot has become corrupt, which then no longer counts as verified. */
+  void verify(SnapshotMark mark) throws IOException {
+    try {
+      requireWhole(fileName(mark), mark);
+    } catch (SnapshotDamagedException damaged) {
+      LOG.warn("raft.snapshot.damaged file={} cause={}", fileName(mark), damaged.getMessage());
+      unverified.add(mark.index());
+      throw damaged;
+    }
+  }
+
   SmallFile file(String name) {
     return new SmallFile(disk, name);
   }

@@ -6,6 +6,7 @@ import io.quorate.raft.core.HardState;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.Restored;
 import io.quorate.raft.core.Starts;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.replica.ReplicaStore;
@@ -35,20 +36,38 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   /** The callback of the replica; null until it is registered. */
   private volatile @Nullable Runnable listener;
 
+  /** Was sent up to its end. If it is needed again, the receiver may have found it corrupt. */
+  private volatile @Nullable SnapshotMark sent;
+
   private StoredReplica(
       RaftStore store, int group, SnapshotMark beginning, SnapshotStore snapshots) {
     this.store = store;
     this.snapshots = snapshots;
     identityFile = snapshots.file("identity");
     try {
-      identity = identityFile.read().map(ByteBuffer::getLong).orElse(0L);
+      long found = identityFile.read().map(ByteBuffer::getLong).orElse(IdentityStamp.ABSENT);
+      if (found == IdentityStamp.ABSENT && !store.groups().contains(group)) {
+        found = snapshots.latest().map(StoredReplica::identityOfBackup).orElse(IdentityStamp.NONE);
+        saveIdentity(found);
+      }
+      log = store.open(group, beginning, snapshots, this::changed);
+      boolean predatesIdentities =
+          found == IdentityStamp.ABSENT && log.restored().log().lastIndex() > 0;
+      identity = predatesIdentities ? IdentityStamp.NONE | IdentityStamp.MIXED : found;
     } catch (IOException e) {
-      throw new SnapshotStorageException(identityFile.disk().describe(), "read the identity", e);
+      throw new SnapshotStorageException(identityFile.disk().describe(), "access the identity", e);
     }
-    log = store.open(group, beginning, snapshots, this::changed);
     if (log.hardStateInDoubt()) {
       throw new VoteLostException(group);
     }
+  }
+
+  /** All nodes that start from one backup derive the same identity, before they send anything. */
+  private static long identityOfBackup(SnapshotMark backup) {
+    var digest = SnapshotStore.sha256();
+    digest.update(SnapshotFile.header(backup, SnapshotStore.CHUNK_BYTES));
+    return IdentityStamp.finalized(
+        IdentityStamp.create(ByteBuffer.wrap(digest.digest()).getLong()));
   }
 
   /**
@@ -223,8 +242,12 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
           "no snapshot up to entry %d (there is %s)".formatted(minimumIndex, latest));
     }
     try {
+      if (latest.equals(sent)) {
+        sent = null;
+        snapshots.verify(latest);
+      }
       SnapshotReader reader = snapshots.read(latest);
-      return new Outgoing(latest, new FileBytes(reader, reader.fileBytes()));
+      return new Outgoing(latest, new FileBytes(reader, reader.fileBytes(), () -> sent = latest));
     } catch (StorageException | IllegalArgumentException e) {
       throw new IOException(e);
     }
@@ -316,11 +339,16 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   }
 
   /** A snapshot's file, to send it. */
-  private record FileBytes(SnapshotReader reader, long size) implements SnapshotBytes {
+  private record FileBytes(SnapshotReader reader, long size, Runnable onEnd)
+      implements SnapshotBytes {
     @Override
     public int read(ByteBuffer target, long offset) throws IOException {
       try {
-        return reader.readFile(target, offset);
+        int read = reader.readFile(target, offset);
+        if (offset + read >= size) {
+          onEnd.run();
+        }
+        return read;
       } catch (StorageException e) {
         throw new IOException(e);
       }

@@ -60,4 +60,10 @@ public interface Receiver {
    * @return a future with the response
    */
   CompletableFuture<ByteBuffer> answer(int group, long from, ByteBuffer question);
+
+  /** Answers a request with the sender's stamp. */
+  default CompletableFuture<ByteBuffer> answer(
+      int group, long from, ByteBuffer question, long stamp) {
+    return answer(group, from, question);
+  }
 }

@@ -110,6 +110,11 @@ public interface Transport extends AutoCloseable {
    */
   CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question);
 
+  /** Sends a request with a stamp; see {@link #send(int, long, Message, long)}. */
+  default CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question, long stamp) {
+    return call(group, to, question);
+  }
+
   /** Closes all connections. Idempotent. */
   @Override
   void close();

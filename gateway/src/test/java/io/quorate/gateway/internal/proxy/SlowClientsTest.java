@@ -125,13 +125,7 @@ class SlowClientsTest {
   void admitted_downloads_complete_and_small_requests_succeed(
       String path, int admittedMin, @TempDir Path files) throws Exception {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    Server service =
-        NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
-            .directExecutor()
-            .addService(new Items())
-            .addService(ProtoReflectionServiceV1.newInstance())
-            .build()
-            .start();
+    Server service = startService(loopback);
     RawUpstream web = new RawUpstream("web", new ServerSocket(0, CLIENTS, loopback));
     web.script = SlowClientsTest::serve;
     int port = Ports.reserve();
@@ -150,25 +144,14 @@ class SlowClientsTest {
                 .formatted(port, statusPort, service.getPort(), web.url()));
     List<Wire> clients = new ArrayList<>();
     try (web;
-        ChildProcess gateway =
-            Command.java(System.getProperty("java.class.path"), GatewayTool.class.getName())
-                .with("--config", file)
-                .environment(
-                    Map.of(
-                        "JDK_JAVA_OPTIONS",
-                        "-Xmx64m -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=warn"))
-                .redirectTo(log)
-                .start()) {
+        ChildProcess gateway = startGateway(file, log)) {
       gateway.awaitReady(() -> call(port, "/v1/items/tea").body().contains("tea"));
       for (int i = 0; i < CLIENTS; i++) {
         clients.add(get(port, path));
       }
       Map<Wire, Wire.Message> admitted = admitted(clients);
-      AtomicReference<Double> used = new AtomicReference<>(-1.0);
-      await()
-          .pollInterval(Duration.ofSeconds(2))
-          .until(() -> utilization(statusPort), now -> used.getAndSet(now).equals(now));
-      System.out.printf("%s: %d admitted, %.2f of the budget%n", path, admitted.size(), used.get());
+      double used = settledUtilization(statusPort);
+      System.out.printf("%s: %d admitted, %.2f of the budget%n", path, admitted.size(), used);
 
       assertThat(admitted.size()).isGreaterThanOrEqualTo(admittedMin);
       for (int i = 0; i < 50; i++) {
@@ -201,5 +184,33 @@ class SlowClientsTest {
       }
     }
     return admitted;
+  }
+
+  private static ChildProcess startGateway(Path file, Path log) throws IOException {
+    return Command.java(System.getProperty("java.class.path"), GatewayTool.class.getName())
+        .with("--config", file)
+        .environment(
+            Map.of(
+                "JDK_JAVA_OPTIONS",
+                "-Xmx64m -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=warn"))
+        .redirectTo(log)
+        .start();
+  }
+
+  private static Server startService(InetAddress loopback) throws IOException {
+    return NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
+        .directExecutor()
+        .addService(new Items())
+        .addService(ProtoReflectionServiceV1.newInstance())
+        .build()
+        .start();
+  }
+
+  private static double settledUtilization(int statusPort) {
+    AtomicReference<Double> used = new AtomicReference<>(-1.0);
+    await()
+        .pollInterval(Duration.ofSeconds(2))
+        .until(() -> utilization(statusPort), now -> used.getAndSet(now).equals(now));
+    return used.get();
   }
 }

@@ -73,8 +73,13 @@ record MeteredTransport(
 
   @Override
   public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question) {
+    return call(group, to, question, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question, long stamp) {
     Span.current().setAttribute(RaftAttributes.PEER, Long.toUnsignedString(to));
-    return transport.call(group, to, question);
+    return transport.call(group, to, question, stamp);
   }
 
   @Override
@@ -129,6 +134,12 @@ record MeteredTransport(
     @Override
     public CompletableFuture<ByteBuffer> answer(int group, long from, ByteBuffer question) {
       return receiver.answer(group, from, question);
+    }
+
+    @Override
+    public CompletableFuture<ByteBuffer> answer(
+        int group, long from, ByteBuffer question, long stamp) {
+      return receiver.answer(group, from, question, stamp);
     }
   }
 

@@ -40,7 +40,7 @@ final class Calls {
     this.bytesMax = bytesMax;
   }
 
-  CompletableFuture<ByteBuffer> call(int group, ByteBuffer question) {
+  CompletableFuture<ByteBuffer> call(int group, ByteBuffer question, long stamp) {
     int size = Short.BYTES + question.remaining();
     CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
     if (size > context.config().messageBytesMax()) {
@@ -60,6 +60,7 @@ final class Calls {
     ByteBuffer head = ByteBuffer.allocate(Short.BYTES).putShort((short) group).flip();
     Outgoing request = Outgoing.of(head, question.slice());
     Metadata headers = context.handshake().introduce(context.node());
+    headers.put(Wire.STAMP, ByteBuffer.allocate(Long.BYTES).putLong(stamp).array());
     TraceMetadata.put(Context.current(), headers);
     try {
       context.loop().execute(() -> begin(request, headers, answer));

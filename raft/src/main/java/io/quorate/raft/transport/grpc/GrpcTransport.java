@@ -349,12 +349,17 @@ public final class GrpcTransport implements Transport {
    */
   @Override
   public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question) {
+    return call(group, to, question, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question, long stamp) {
     requireNonNull(question, "question");
     requireGroup(group);
     started();
     Peer peer = closed ? null : peers.get(to);
     return peer != null
-        ? peer.call(group, question)
+        ? peer.call(group, question, stamp)
         : CompletableFuture.failedFuture(
             new TransportException(
                 false,

@@ -5,6 +5,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.transport.Receiver;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -64,8 +65,13 @@ final class Inbound {
 
   private ServerCall.Listener<ByteBuffer> call(
       ServerCall<ByteBuffer, InputStream> call, Metadata headers, long from) {
+    byte[] header = headers.get(Wire.STAMP);
+    long stamp =
+        header == null || header.length != Long.BYTES
+            ? IdentityStamp.ABSENT
+            : ByteBuffer.wrap(header).getLong();
     return new InboundCall(
-            call, from, TraceMetadata.get(headers), receiver, config.messageBytesMax())
+            call, from, stamp, TraceMetadata.get(headers), receiver, config.messageBytesMax())
         .begin();
   }
 

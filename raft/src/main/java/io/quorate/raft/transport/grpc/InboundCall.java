@@ -18,6 +18,7 @@ final class InboundCall extends ServerCall.Listener<ByteBuffer> {
 
   private final ServerCall<ByteBuffer, InputStream> call;
   private final long from;
+  private final long stamp;
   private final Context trace;
   private final Receiver receiver;
   private final int answerBytesMax;
@@ -29,11 +30,13 @@ final class InboundCall extends ServerCall.Listener<ByteBuffer> {
   InboundCall(
       ServerCall<ByteBuffer, InputStream> call,
       long from,
+      long stamp,
       Context trace,
       Receiver receiver,
       int answerBytesMax) {
     this.call = call;
     this.from = from;
+    this.stamp = stamp;
     this.trace = trace;
     this.receiver = receiver;
     this.answerBytesMax = answerBytesMax;
@@ -60,7 +63,7 @@ final class InboundCall extends ServerCall.Listener<ByteBuffer> {
     int group = bytes.getShort() & 0xFFFF;
     CompletableFuture<ByteBuffer> answer;
     try {
-      answer = trace.wrapSupplier(() -> receiver.answer(group, from, bytes.slice())).get();
+      answer = trace.wrapSupplier(() -> receiver.answer(group, from, bytes.slice(), stamp)).get();
     } catch (RuntimeException e) {
       answer = CompletableFuture.failedFuture(e);
     }

@@ -67,8 +67,8 @@ final class Peer {
     control.send(group, message, stamp);
   }
 
-  CompletableFuture<ByteBuffer> call(int group, ByteBuffer question) {
-    return calls.call(group, question);
+  CompletableFuture<ByteBuffer> call(int group, ByteBuffer question, long stamp) {
+    return calls.call(group, question, stamp);
   }
 
   /**

@@ -36,6 +36,10 @@ final class Wire {
   /** The first version whose frames carry the identity of a group. */
   static final int VERSION_OF_STAMPS = 3;
 
+  /** The header with the stamp of a call; earlier versions ignore it. */
+  static final Metadata.Key<byte[]> STAMP =
+      Metadata.Key.of("raft-stamp-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
   static final MethodDescriptor<InputStream, ByteBuffer> CONTROL =
       sent("Control", MethodDescriptor.MethodType.BIDI_STREAMING);
   static final MethodDescriptor<InputStream, ByteBuffer> ENTRIES =

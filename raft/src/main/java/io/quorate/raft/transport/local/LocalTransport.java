@@ -203,6 +203,11 @@ public final class LocalTransport implements Transport {
    */
   @Override
   public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question) {
+    return call(group, to, question, IdentityStamp.ABSENT);
+  }
+
+  @Override
+  public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question, long stamp) {
     requireNonNull(question, "question");
     requireGroup(group);
     started();
@@ -211,7 +216,7 @@ public final class LocalTransport implements Transport {
     ByteBuffer asked = question.slice();
     Context trace = Context.current();
     if (target == null
-        || !target.inbox.put(trace.wrap(() -> target.answer(group, node, asked, answer)))) {
+        || !target.inbox.put(trace.wrap(() -> target.answer(group, node, asked, stamp, answer)))) {
       answer.completeExceptionally(
           new TransportException(
               false,
@@ -224,10 +229,10 @@ public final class LocalTransport implements Transport {
   }
 
   private void answer(
-      int group, long from, ByteBuffer question, CompletableFuture<ByteBuffer> answer) {
+      int group, long from, ByteBuffer question, long stamp, CompletableFuture<ByteBuffer> answer) {
     CompletableFuture<ByteBuffer> given;
     try {
-      given = started().answer(group, from, question);
+      given = started().answer(group, from, question, stamp);
     } catch (RuntimeException e) {
       given = CompletableFuture.failedFuture(e);
     }
