@@ -47,6 +47,12 @@ final class XaAnswers {
             && !(failed.getCause() instanceof SQLException cause && Statements.isNoAnswer(cause)));
   }
 
+  /** MariaDB answers XAER_OUTSIDE for a branch that a session without autocommit does not have. */
+  static boolean isUnknownBranch(XAException failed) {
+    return failed.errorCode == XAException.XAER_NOTA
+        || failed.errorCode == XAException.XAER_OUTSIDE;
+  }
+
   static String text(XAException failed) {
     String code =
         switch (failed.errorCode) {

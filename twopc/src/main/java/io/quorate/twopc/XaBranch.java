@@ -305,7 +305,7 @@ final class XaBranch implements Branch {
         denial = "it was rolled back: " + XaAnswers.text(failed);
         return checkDenial(attempt);
       }
-      if (commit && !mayHaveCommitted && failed.errorCode == XAException.XAER_NOTA) {
+      if (commit && !mayHaveCommitted && XaAnswers.isUnknownBranch(failed)) {
         // If another coordinator has committed it, this one is fenced and cannot log the conflict.
         denial =
             "it was ended outside of this coordinator; check whether its rows are there: "
