@@ -1,5 +1,6 @@
 package io.quorate.core.tx.log.jdbc;
 
+import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.sql.SqlFailures;
@@ -226,5 +227,11 @@ final class H2Tables implements LogTables {
         delete.executeUpdate();
       }
     }
+  }
+
+  @Override
+  public boolean holds(Connection callers, Epoch epoch) throws SQLException {
+    return Statements.query(callers, lockEpoch, row -> row.getLong(1), shard)
+        .contains(epoch.number());
   }
 }

@@ -44,14 +44,18 @@ final class HeadQueries {
     head = heads + "tx = ?";
     // held is 0 where a time counts, so one predicate covers both; a shard has one reader of what
     // is due, the holder of its epoch, so nothing is locked or skipped here.
-    due = heads + "status = 0 and due <= ? and held < ? order by due, tx fetch first ? rows only";
+    due =
+        heads
+            + "status = 0 and due <= ? and held < ? order by due, tx "
+            + names.dialect().limit("?");
     // Locked: of two that purge at once, the later one must not delete what has been forgotten by
     // the other and begun again under the same id.
     ended =
         "select tx from "
             + names.head()
-            + " where shard = ? and status = 2 and changed < ? order by changed fetch first ? rows"
-            + " only for update";
+            + " where shard = ? and status = 2 and changed < ? order by changed "
+            + names.dialect().limit("?")
+            + " for update";
     lastSequences =
         "select (select seq from "
             + names.head()
@@ -74,9 +78,12 @@ final class HeadQueries {
   /** Returns the histories of those transactions whose records are intact. */
   Map<TxId, List<LogRecord>> readAll(Connection connection, Collection<TxId> transactions)
       throws SQLException {
+    List<Object> parameters = new ArrayList<>();
     String sql =
-        "select seq, kind, forced, due, locks, body, tx from %s where shard = ? and tx = any(?) order by tx, seq"
-            .formatted(names.log());
+        "select seq, kind, forced, due, locks, body, tx from "
+            + names.log()
+            + where(LogTables.ids(transactions), parameters)
+            + " order by tx, seq";
     Map<TxId, List<LogRecord>> histories = new HashMap<>();
     Set<TxId> damaged = new HashSet<>();
     Statements.RowHandler collect =
@@ -88,7 +95,7 @@ final class HeadQueries {
             damaged.add(tx);
           }
         };
-    Statements.forEach(connection, sql, collect, shard, LogTables.ids(transactions));
+    Statements.forEach(connection, sql, collect, parameters.toArray());
     histories.keySet().removeAll(damaged);
     return histories;
   }
@@ -96,12 +103,14 @@ final class HeadQueries {
   Map<TxId, Integer> lastSequences(Connection connection, Collection<TxId> transactions)
       throws SQLException {
     Map<TxId, Integer> found = new HashMap<>();
+    List<Object> parameters = new ArrayList<>();
+    String sql =
+        "select tx, seq from " + names.head() + where(LogTables.ids(transactions), parameters);
     Statements.forEach(
         connection,
-        "select tx, seq from " + names.head() + " where shard = ? and tx = any(?)",
+        sql,
         row -> found.put(new TxId(row.getString(1)), row.getInt(2)),
-        shard,
-        LogTables.ids(transactions));
+        parameters.toArray());
     return found;
   }
 
@@ -166,7 +175,8 @@ final class HeadQueries {
             + names.head()
             + " where shard = ? and tx > ? and status in ("
             + codes
-            + ") order by tx fetch first ? rows only";
+            + ") order by tx "
+            + names.dialect().limit("?");
     try (PreparedStatement select = connection.prepareStatement(sql)) {
       select.setString(1, shard);
       select.setString(2, after == null ? "" : after.value());
@@ -219,11 +229,13 @@ final class HeadQueries {
 
   private void delete(Connection connection, String table, List<String> transactions)
       throws SQLException {
-    String sql = "delete from " + table + " where shard = ? and tx = any(?)";
-    try (PreparedStatement delete = connection.prepareStatement(sql)) {
-      delete.setString(1, shard);
-      delete.setArray(2, connection.createArrayOf("varchar", transactions.toArray()));
-      delete.executeUpdate();
-    }
+    List<Object> parameters = new ArrayList<>();
+    String sql = "delete from " + table + where(transactions.toArray(String[]::new), parameters);
+    Statements.update(connection, sql, parameters.toArray());
+  }
+
+  private String where(String[] ids, List<Object> parameters) {
+    parameters.add(shard);
+    return " where shard = ? and " + names.dialect().oneOf("tx", ids, parameters);
   }
 }

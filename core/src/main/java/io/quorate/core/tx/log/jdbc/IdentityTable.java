@@ -21,7 +21,7 @@ record IdentityTable(String shard, TableNames names) {
         "insert into "
             + names.identity()
             + " (shard, id) values (?, ?) on conflict (shard) do nothing";
-    new PipelinedTransaction(MemberTable.SETTINGS, insert)
+    new PipelinedTransaction(PostgresReplicas.SETTINGS, insert)
         .run(connection, List.of(shard, UUID.randomUUID().toString()));
     return read(connection);
   }

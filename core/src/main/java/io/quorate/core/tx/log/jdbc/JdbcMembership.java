@@ -10,12 +10,13 @@ import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-/** A {@link Membership} on PostgreSQL. */
+/** A {@link Membership} in a JDBC log. */
 final class JdbcMembership implements Membership {
   private final String shard;
   private final Database database;
@@ -24,6 +25,8 @@ final class JdbcMembership implements Membership {
   private final Member member;
   private final Epoch epoch;
   private final MemberTable members;
+  private final ReplicaTables tables;
+  private final Dialect dialect;
   private final PollQuery poll;
   private final ClaimQueries claims;
   private final String inbox;
@@ -48,8 +51,10 @@ final class JdbcMembership implements Membership {
     this.member = member;
     this.epoch = epoch;
     members = new MemberTable(shard, names);
-    poll = new PollQuery(shard, names, member, clock);
-    claims = new ClaimQueries(shard, names, member);
+    dialect = names.dialect();
+    tables = dialect.replicas(shard, names).orElseThrow();
+    poll = new PollQuery(shard, tables, member, clock);
+    claims = new ClaimQueries(shard, names, tables, member);
     inbox = names.inbox();
     isMember = MemberTable.isMember(names);
     newest = new AtomicReference<>(epoch);
@@ -111,12 +116,12 @@ final class JdbcMembership implements Membership {
 
   @Override
   public void release(Collection<Held> transactions) {
-    database.attempt("release", on -> claims.release(on, transactions));
+    database.attempt("release", on -> tables.release(on, member, transactions));
   }
 
   @Override
   public boolean remove(Peer peer) {
-    boolean isRemoved = database.attempt("takeover", on -> members.remove(on, peer));
+    boolean isRemoved = database.attempt("takeover", on -> tables.remove(on, peer));
     if (!isRemoved) {
       database.terminateSilentSessions();
     }
@@ -131,9 +136,15 @@ final class JdbcMembership implements Membership {
   @Override
   public void send(long id, TxId tx, byte[] request) {
     update(
-        "insert into %s (shard, sender, id, tx, request) select ?, ?, ?, ?, ? where %s on conflict"
-            + " do nothing",
-        shard, member.number(), id, tx.value(), request);
+        dialect.insertIfAbsent(
+            "insert into %s (shard, sender, id, tx, request) select ?, ?, ?, ?, ? from (select 1)"
+                + " one_row where %s",
+            "shard, sender, id"),
+        shard,
+        member.number(),
+        id,
+        tx.value(),
+        request);
   }
 
   @Override
@@ -146,9 +157,11 @@ final class JdbcMembership implements Membership {
 
   @Override
   public void delete(Collection<Long> ids) {
+    List<Object> parameters = new ArrayList<>(List.of(shard, member.number()));
+    String listed = dialect.oneOf("id", ids.toArray(Long[]::new), parameters);
     update(
-        "delete from %s where shard = ? and sender = ? and id = any(?) and %s",
-        shard, member.number(), ids.toArray(Long[]::new));
+        "delete from %s where shard = ? and sender = ? and " + listed + " and %s",
+        parameters.toArray());
   }
 
   /** Has no effect for a former member, whose number may belong to another by now. */

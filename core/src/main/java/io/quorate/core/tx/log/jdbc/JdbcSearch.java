@@ -24,33 +24,18 @@ final class JdbcSearch implements LogSearch {
   /** Bounds the record bodies that are in memory at a time. */
   private static final int LOADED_MAX = 500;
 
-  /**
-   * Partial indexes match only if parameters are known when planning. The timeout stops a scan on
-   * the server before the client would drop the connection and repeat it.
-   */
-  private static final String SETTINGS =
-      """
-      select set_config('plan_cache_mode', 'force_custom_plan', true), set_config('jit', 'off', true),
-        set_config('enable_bitmapscan', 'off', true), set_config('enable_hashjoin', 'off', true),
-        set_config('enable_mergejoin', 'off', true), set_config('statement_timeout', ?, true)
-      """;
-
   private final String shard;
   private final TableNames names;
-  private final JdbcDialect dialect;
+  private final Dialect dialect;
   private final Database database;
   private final SessionTimeouts timeouts;
   private final HeadRows rows;
 
-  JdbcSearch(
-      String shard,
-      TableNames names,
-      JdbcDialect dialect,
-      Database database,
-      SessionTimeouts timeouts) {
+  JdbcSearch(String shard, TableNames names, Database database, SessionTimeouts timeouts) {
+
     this.shard = shard;
     this.names = names;
-    this.dialect = dialect;
+    this.dialect = names.dialect();
     this.database = database;
     this.timeouts = timeouts;
     this.rows = new HeadRows(shard);
@@ -89,7 +74,7 @@ final class JdbcSearch implements LogSearch {
 
   private List<TxSummary> find(Connection connection, SearchCriteria criteria, int limit)
       throws SQLException {
-    SearchPlan plan = new SearchPlan(connection, shard, names, dialect, criteria);
+    SearchPlan plan = new SearchPlan(connection, shard, names, criteria);
     List<TxSummary> found = new ArrayList<>();
     for (Position after = criteria.after(); found.size() < limit; ) {
       int wanted = Math.min(LOADED_MAX, limit - found.size());
@@ -106,18 +91,18 @@ final class JdbcSearch implements LogSearch {
 
   private List<TxSummary> load(Connection connection, List<Position> matches) throws SQLException {
     // The definition is at the start of a body, and the tags are at its end.
-    String body =
-        dialect == JdbcDialect.H2
-            ? "body"
-            : "substr(body, 1, %1$s) || substr(body, greatest(%1$s, length(body) - %2$s) + 1)"
-                .formatted(2 * ProtocolId.NAME_BYTES_MAX + 6, StoredTags.BYTES_MAX);
+    String body = dialect.bodyEnds(2 * ProtocolId.NAME_BYTES_MAX + 6, StoredTags.BYTES_MAX);
+    List<Object> parameters = new ArrayList<>();
+    String ids =
+        dialect.numbered("u", "id", matches.stream().map(Position::tx).toList(), parameters);
+    parameters.add(shard);
     String sql =
         """
         select %s, (select %s from %s l where l.shard = h.shard and l.tx = h.tx and l.seq = 0)
-        from unnest(cast(? as varchar array)) with ordinality u (id, n)
+        from %s
           left join %s h on h.shard = ? and h.tx = u.id order by n
         """
-            .formatted(HeadRows.COLUMNS, body, names.log(), names.head());
+            .formatted(HeadRows.COLUMNS, body, names.log(), ids, names.head());
     List<TxSummary> loaded = new ArrayList<>();
     Statements.RowHandler collect =
         row -> {
@@ -132,8 +117,7 @@ final class JdbcSearch implements LogSearch {
             rows.report(id, damaged);
           }
         };
-    Statements.forEach(
-        connection, sql, collect, matches.stream().map(Position::tx).toArray(String[]::new), shard);
+    Statements.forEach(connection, sql, collect, parameters.toArray());
     return loaded;
   }
 
@@ -157,8 +141,8 @@ final class JdbcSearch implements LogSearch {
   @Override
   public Optional<Instant> earliestDue() {
     String sql =
-        "select due from %s where shard = ? and status = 0 and held = 0 and due >= 0 order by due fetch first 1 rows only"
-            .formatted(names.head());
+        "select due from %s where shard = ? and status = 0 and held = 0 and due >= 0 order by due %s"
+            .formatted(names.head(), dialect.limit(1));
     Statements.RowMapper<Instant> due = row -> Columns.instant(row.getBigDecimal(1));
     return run(connection -> Statements.query(connection, sql, due, shard).stream().findFirst());
   }
@@ -167,10 +151,7 @@ final class JdbcSearch implements LogSearch {
     return database.submit(
         "search",
         connection -> {
-          if (dialect == JdbcDialect.POSTGRESQL) {
-            Statements.forEach(
-                connection, SETTINGS, row -> {}, Long.toString(timeouts.networkMillis() * 9 / 10));
-          }
+          dialect.beginSearch(connection, timeouts.networkMillis() * 9 / 10);
           return work.on(connection);
         });
   }

@@ -100,7 +100,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private final AppendQueue queue;
   private final BatchWriter writer;
   private final Purger purger;
-  private final JdbcDialect dialect;
+  private final LogTables tables;
   private final ReplicaGroup group;
   private final TableNames names;
   private final ExclusiveEpochs exclusive;
@@ -108,18 +108,17 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private final JoinGuard joinGuard;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private JdbcTransactionLog(
-      JdbcLogConfig config, JdbcDialect dialect, TableNames names, boolean requiresPrimary) {
+  private JdbcTransactionLog(JdbcLogConfig config, TableNames names, boolean requiresPrimary) {
     this.config = config;
     this.names = names;
     this.timeouts = new SessionTimeouts(config);
-    LogTables tables = LogTables.of(dialect, config.shard(), names, timeouts);
+    this.tables = names.dialect().tables(config.shard(), names, timeouts);
     this.database = new Database(config, tables, timeouts, requiresPrimary);
     this.queries = new HeadQueries(config.shard(), names);
-    this.search = new JdbcSearch(config.shard(), names, dialect, database, timeouts);
-    this.clock = new LogClock(config, dialect, names, tables);
+    this.search = new JdbcSearch(config.shard(), names, database, timeouts);
+    this.clock = new LogClock(config, names, tables);
     this.leases = new Leases(config, clock, names);
-    this.joinedBegin = new JoinedBegin(dialect, config.shard(), names, timeouts);
+    this.joinedBegin = new JoinedBegin(config.shard(), names);
     this.queue = new AppendQueue(config);
     this.writer =
         new BatchWriter(
@@ -127,9 +126,9 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
             database,
             queue,
             new WriterSession(config.shard(), names, database, tables, clock));
-    this.dialect = dialect;
-    this.guard = new RewindGuard(config, dialect, names, database);
-    this.joinGuard = new JoinGuard(dialect, database, guard.detector());
+
+    this.guard = new RewindGuard(config, names, database);
+    this.joinGuard = new JoinGuard(names.dialect(), database, guard.detector());
     this.exclusive =
         new ExclusiveEpochs(config.shard(), names, database, timeouts, leases, clock, queue, guard);
     this.group = new ReplicaGroup(config.shard(), names, database, leases, clock, queue, guard);
@@ -158,10 +157,9 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   }
 
   private static JdbcTransactionLog connect(JdbcLogConfig config, boolean requiresPrimary) {
-    JdbcDialect dialect;
     TableNames names;
     try (Connection connection = config.dataSource().getConnection()) {
-      dialect = JdbcDialect.of(connection);
+      Dialect dialect = Dialect.of(connection);
       if (config.createTables()) {
         Schema.create(connection, dialect, config.tablePrefix());
       }
@@ -170,7 +168,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
       throw new LogUnavailableException(
           "shard " + config.shard() + " was not opened: " + failure.getMessage(), failure);
     }
-    JdbcTransactionLog log = new JdbcTransactionLog(config, dialect, names, requiresPrimary);
+    JdbcTransactionLog log = new JdbcTransactionLog(config, names, requiresPrimary);
     try {
       log.clock.open(log.database.query("opening", log::prepare));
     } catch (LogUnavailableException away) {
@@ -197,7 +195,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
    */
   public static void createTables(DataSource dataSource, String tablePrefix) throws SQLException {
     try (Connection connection = dataSource.getConnection()) {
-      Schema.create(connection, JdbcDialect.of(connection), tablePrefix);
+      Schema.create(connection, Dialect.of(connection), tablePrefix);
     }
   }
 
@@ -212,7 +210,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   public static void createSearchIndexes(DataSource dataSource, String tablePrefix)
       throws SQLException {
     try (Connection connection = dataSource.getConnection()) {
-      Schema.createSearchIndexes(connection, JdbcDialect.of(connection), tablePrefix);
+      Schema.createSearchIndexes(connection, Dialect.of(connection), tablePrefix);
     }
   }
 
@@ -247,9 +245,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   public Optional<Membership> joinGroup(String owner, Duration lease) throws EpochHeldException {
     ensureOpen();
     timeouts.follow(lease);
-    return dialect == JdbcDialect.POSTGRESQL
-        ? Optional.of(group.join(owner, lease))
-        : Optional.empty();
+    return group.isSupported() ? Optional.of(group.join(owner, lease)) : Optional.empty();
   }
 
   /**
@@ -279,7 +275,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
    */
   @Override
   public SignalStore signals() {
-    return new SignalTable(config.shard(), names, dialect, database, this::now);
+    return new SignalTable(config.shard(), names, database, this::now);
   }
 
   /**
@@ -388,8 +384,8 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     Member member = group.memberOf(epoch);
     boolean holds =
         member == null
-            ? joinedBegin.holds(coordinatorsTransaction, epoch)
-            : joinedBegin.holds(coordinatorsTransaction, member);
+            ? epoch.number() != Epoch.NONE.number() && tables.holds(coordinatorsTransaction, epoch)
+            : tables.holds(coordinatorsTransaction, member);
     if (!holds) {
       throw new FencedException(epoch, newest());
     }

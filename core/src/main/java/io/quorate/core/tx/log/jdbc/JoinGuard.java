@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Checks that an application's connection leads to the database that this log polls. Thread-safe.
  *
  * <p>Nothing in the tables can show that, because a restored dump or a cloned server has the same
- * contents. A PostgreSQL server is recognized by its start time instead, and H2 by its path.
+ * contents. The server is recognized by properties of its own instead.
  */
 final class JoinGuard {
   private record Location(String server, String database) {
@@ -26,15 +26,10 @@ final class JoinGuard {
   private final String select;
   private volatile @Nullable Location known;
 
-  JoinGuard(JdbcDialect dialect, Database database, RewindDetector detector) {
+  JoinGuard(Dialect dialect, Database database, RewindDetector detector) {
     this.database = database;
     this.detector = detector;
-    select =
-        switch (dialect) {
-          case POSTGRESQL ->
-              "select extract(epoch from pg_postmaster_start_time())::text, current_database()";
-          case H2 -> "select database_path(), current_catalog";
-        };
+    select = dialect.location();
   }
 
   /** Notes the log's location when it is opened, so that joining needs no second connection. */

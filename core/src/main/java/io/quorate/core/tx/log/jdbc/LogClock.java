@@ -101,16 +101,17 @@ final class LogClock {
     void run(Database.Work<?> update) throws SQLException;
   }
 
-  LogClock(JdbcLogConfig config, JdbcDialect dialect, TableNames names, LogTables tables) {
+  LogClock(JdbcLogConfig config, TableNames names, LogTables tables) {
     this.tables = tables;
     this.ticker = config.ticker();
     this.shard = config.shard();
-    this.readNow = dialect.now();
+    this.readNow = names.dialect().now();
     this.readCeiling = "select clock from " + names.epoch() + " where shard = ?";
     this.raiseCeiling =
         "update "
             + names.epoch()
-            + " set clock = ?::numeric(28, 9) where shard = ? and clock < ?::numeric(28, 9)";
+            + " set clock = cast(? as decimal(28, 9)) where shard = ? and clock < cast(? as"
+            + " decimal(28, 9))";
   }
 
   Reading read(Connection connection) throws SQLException {

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.log.jdbc;
 
+import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -7,7 +8,7 @@ import java.util.Collection;
 import java.util.List;
 
 /** The statements of one dialect. Those of a batch are called by one thread at a time. */
-sealed interface LogTables permits PostgresTables, H2Tables {
+interface LogTables {
 
   /**
    * Returns whether {@link #commit} verifies the plan and commits it in one round trip, on a
@@ -68,12 +69,15 @@ sealed interface LogTables permits PostgresTables, H2Tables {
   /** Makes durable what is committed, where COMMIT does not. */
   default void force(Connection connection) throws SQLException {}
 
-  static LogTables of(
-      JdbcDialect dialect, String shard, TableNames names, SessionTimeouts timeouts) {
-    return switch (dialect) {
-      case POSTGRESQL -> new PostgresTables(shard, names, timeouts);
-      case H2 -> new H2Tables(shard, names);
-    };
+  /**
+   * Returns whether an epoch is the newest. It then stays so until the caller's transaction ends,
+   * whose COMMIT waits for the disk.
+   */
+  boolean holds(Connection callers, Epoch epoch) throws SQLException;
+
+  /** The same for a replica. */
+  default boolean holds(Connection callers, Member member) throws SQLException {
+    return false;
   }
 
   static String[] ids(Collection<TxId> transactions) {

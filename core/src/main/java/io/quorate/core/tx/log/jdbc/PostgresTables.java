@@ -1,5 +1,6 @@
 package io.quorate.core.tx.log.jdbc;
 
+import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
@@ -249,5 +250,44 @@ final class PostgresTables implements LogTables {
         """;
     return Statements.exists(
         connection, sql, AppendStatement.LOCK_TIMEOUT, names.head(), names.epoch());
+  }
+
+  /**
+   * A key share conflicts with acquiring, which locks the row for update, and not with renewing: at
+   * REPEATABLE READ a stronger lock fails if the lease was renewed since the snapshot.
+   */
+  @Override
+  public boolean holds(Connection callers, Epoch epoch) throws SQLException {
+    String sql =
+        "select number, "
+            + IDLE_TIMEOUT
+            + ", "
+            + SYNCHRONOUS
+            + " from "
+            + names.epoch()
+            + " where shard = ? for key share";
+    return Statements.query(
+            callers, sql, row -> row.getLong(1), Long.toString(timeouts.idleMillis()), shard)
+        .contains(epoch.number());
+  }
+
+  @Override
+  public boolean holds(Connection callers, Member member) throws SQLException {
+    String sql =
+        "select "
+            + IDLE_TIMEOUT
+            + ", "
+            + SYNCHRONOUS
+            + " where exists ("
+            + PostgresReplicas.fence(names)
+            + ")";
+    return Statements.exists(
+        callers,
+        sql,
+        Long.toString(timeouts.idleMillis()),
+        shard,
+        member.groupName(),
+        member.number(),
+        member.identity());
   }
 }

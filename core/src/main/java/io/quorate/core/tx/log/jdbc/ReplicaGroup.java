@@ -28,6 +28,7 @@ final class ReplicaGroup {
   private final LogClock clock;
   private final AppendQueue queue;
   private final MemberTable table;
+  private final Optional<ReplicaTables> tables;
   private final RewindGuard guard;
 
   /** Includes former members, whose late appends must not pass as a single coordinator's. */
@@ -51,11 +52,16 @@ final class ReplicaGroup {
     this.clock = clock;
     this.queue = queue;
     table = new MemberTable(shard, names);
+    tables = names.dialect().replicas(shard, names);
   }
 
   /** Returns the member that an epoch belongs to; {@code null} for a single coordinator's. */
   @Nullable Member memberOf(Epoch epoch) {
     return byOwner.get(epoch.owner());
+  }
+
+  boolean isSupported() {
+    return tables.isPresent();
   }
 
   boolean hasMembers() {
@@ -66,10 +72,11 @@ final class ReplicaGroup {
     requireTables();
     guard.check("join");
     database.autocommit("join", clock::followDatabase);
-    Optional<Member> added = database.autocommit("join", on -> table.add(on, owner, lease));
+    Optional<Member> added =
+        database.autocommit("join", on -> tables.orElseThrow().add(on, owner, lease));
     while (added.isEmpty()) {
       found(lease);
-      added = database.autocommit("join", on -> table.add(on, owner, lease));
+      added = database.autocommit("join", on -> tables.orElseThrow().add(on, owner, lease));
     }
     Member member = added.get();
     guard.detector().onIssued(member.number(), member.groupName());
@@ -87,7 +94,7 @@ final class ReplicaGroup {
     Database.Work<Boolean> check =
         connection -> {
           TableVersion.require(connection, names);
-          return table.areTablesPresent(connection);
+          return tables.orElseThrow().areTablesPresent(connection);
         };
     if (!database.autocommit("join", check)) {
       throw new LogUnavailableException(
@@ -122,7 +129,7 @@ final class ReplicaGroup {
   /** Returns false if the member is fenced. */
   boolean renew(Member member) {
     Instant now = clock.now(database::update);
-    return database.autocommit("renew", on -> table.renew(on, member, now));
+    return database.autocommit("renew", on -> tables.orElseThrow().renew(on, member, now));
   }
 
   /** Hands the member's transactions to the others. If that fails, its lease expires instead. */
@@ -133,7 +140,7 @@ final class ReplicaGroup {
         if (database.autocommit("leave", on -> table.isReissued(on, member))) {
           guard.detector().onEvidence("member number " + member.number() + " was issued twice");
         }
-        database.autocommit("leave", on -> table.leave(on, member));
+        database.autocommit("leave", on -> tables.orElseThrow().leave(on, member));
       }
     } catch (LogUnavailableException unavailable) {
       LOG.warn(

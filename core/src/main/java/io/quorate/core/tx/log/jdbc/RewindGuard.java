@@ -14,10 +14,6 @@ import org.slf4j.LoggerFactory;
 
 /** Shows the shard's epoch row to a {@link RewindDetector}, and repairs the row. Thread-safe. */
 final class RewindGuard implements RewindDetector.Storage {
-  /**
-   * An expression on the epoch table that changes with a failover, a restart or a restored dump.
-   */
-  static final String SERVER = "extract(epoch from pg_postmaster_start_time()) || '/' || tableoid";
 
   /** The shard's epoch row, and the server that returned it. */
   record Row(String server, long number, long renewals, String holder) {}
@@ -27,19 +23,19 @@ final class RewindGuard implements RewindDetector.Storage {
 
   private final String shard;
   private final TableNames names;
-  private final boolean isPostgres;
+
   private final Database database;
   private final RewindDetector detector;
   private final String select;
 
-  RewindGuard(JdbcLogConfig config, JdbcDialect dialect, TableNames names, Database database) {
+  RewindGuard(JdbcLogConfig config, TableNames names, Database database) {
     this.shard = config.shard();
     this.names = names;
-    this.isPostgres = dialect == JdbcDialect.POSTGRESQL;
+
     this.database = database;
     select =
         "select %s, number, renewals, owner from %s where shard = ?"
-            .formatted(isPostgres ? SERVER : "''", names.epoch());
+            .formatted(names.dialect().server(), names.epoch());
     detector =
         new RewindDetector(
             shard,
@@ -78,7 +74,7 @@ final class RewindGuard implements RewindDetector.Storage {
       RewindDetector.Baseline before = detector.baseline();
       Observed<T> observed = query.get();
       Row row = observed.row();
-      if (row == null && isPostgres && before.highest().counter() > 0) {
+      if (row == null && names.dialect().canBeRestored() && before.highest().counter() > 0) {
         recreateRow();
       } else if (row == null || detector.check(before, reading(row, before.highest()))) {
         return observed.result();
@@ -91,19 +87,16 @@ final class RewindGuard implements RewindDetector.Storage {
    * fail during a restore, which creates the key after the rows.
    */
   private void recreateRow() {
-    String insert = Leases.insertSql(names) + " on conflict (shard) do nothing";
+    String insert = names.dialect().insertIfAbsent(Leases.insertSql(names), "shard");
     database.transact("repair", connection -> Statements.update(connection, insert, shard));
   }
 
   String identity() {
-    return isPostgres
-        ? database.query("identity", new IdentityTable(shard, names)::readOrCreate)
-        : "";
+    return database.query("identity", on -> names.dialect().identity(on, shard, names));
   }
 
   private Reading reading(Row row, Reading known) {
-    String identity =
-        !isPostgres || row.server().equals(known.server()) ? known.identity() : identity();
+    String identity = row.server().equals(known.server()) ? known.identity() : identity();
     return new Reading(identity, row.server(), row.number(), row.renewals(), row.holder());
   }
 

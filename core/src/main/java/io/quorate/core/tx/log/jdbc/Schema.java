@@ -17,15 +17,9 @@ final class Schema {
   /** The SQL states of PostgreSQL and H2. */
   private static final Set<String> INSUFFICIENT_PRIVILEGE = Set.of("42501", "90096");
 
-  /**
-   * A new foreign key or index waits for open transactions that have written to its table, and all
-   * other writers queue behind it.
-   */
-  private static final String LOCK_TIMEOUT = "select set_config('lock_timeout', '200ms', true); ";
-
   private Schema() {}
 
-  static TableNames resolve(Connection connection, JdbcDialect dialect, JdbcLogConfig config) {
+  static TableNames resolve(Connection connection, Dialect dialect, JdbcLogConfig config) {
     try {
       TableNames names = TableNames.resolve(connection, dialect, config.tablePrefix());
       if (!connection.getAutoCommit()) {
@@ -44,11 +38,11 @@ final class Schema {
         cause);
   }
 
-  static void create(Connection connection, JdbcDialect dialect, String tablePrefix)
+  static void create(Connection connection, Dialect dialect, String tablePrefix)
       throws SQLException {
     SqlScript.requireIdentifier("tablePrefix", tablePrefix);
     // Before anything is created: a newer release may have done without one of these tables.
-    boolean unused = TableVersion.check(connection, new TableNames(tablePrefix));
+    boolean unused = TableVersion.check(connection, new TableNames(dialect, tablePrefix));
     script(dialect.schema(), tablePrefix).run(connection);
     boolean autoCommit = connection.getAutoCommit();
     if (!autoCommit) {
@@ -56,12 +50,9 @@ final class Schema {
       connection.setAutoCommit(true);
     }
     try {
-      if (dialect == JdbcDialect.POSTGRESQL) {
-        runIfPossible(connection, dialect, "replicas", tablePrefix);
-        runIfPossible(connection, dialect, "identity", tablePrefix);
+      for (String feature : dialect.features()) {
+        runIfPossible(connection, dialect, feature, tablePrefix);
       }
-      runIfPossible(connection, dialect, "signals", tablePrefix);
-      runIfPossible(connection, dialect, "search", tablePrefix);
     } finally {
       restore(connection, autoCommit);
     }
@@ -71,11 +62,10 @@ final class Schema {
    * The log opens without the tables of a feature, which reports them as missing when it is used.
    */
   private static void runIfPossible(
-      Connection connection, JdbcDialect dialect, String feature, String tablePrefix)
+      Connection connection, Dialect dialect, String feature, String tablePrefix)
       throws SQLException {
     try {
-      script(dialect.script(feature), tablePrefix)
-          .run(connection, dialect == JdbcDialect.POSTGRESQL ? LOCK_TIMEOUT : "");
+      dialect.createFeature(connection, script(dialect.script(feature), tablePrefix));
     } catch (SQLException failure) {
       if (SqlFailures.of(failure) == SqlFailures.BLOCKED) {
         LOG.warn(
@@ -87,18 +77,15 @@ final class Schema {
     }
   }
 
-  static void createSearchIndexes(Connection connection, JdbcDialect dialect, String tablePrefix)
+  static void createSearchIndexes(Connection connection, Dialect dialect, String tablePrefix)
       throws SQLException {
     SqlScript script =
         script(dialect.script("indexes"), SqlScript.requireIdentifier("tablePrefix", tablePrefix));
     boolean autoCommit = connection.getAutoCommit();
     connection.setAutoCommit(true);
     try {
-      TableVersion.require(connection, new TableNames(tablePrefix));
-      switch (dialect) {
-        case POSTGRESQL -> script.createIndexesConcurrently(connection);
-        case H2 -> script.run(connection);
-      }
+      TableVersion.require(connection, new TableNames(dialect, tablePrefix));
+      dialect.createIndexes(connection, script);
     } finally {
       restore(connection, autoCommit);
     }

@@ -14,28 +14,21 @@ import java.util.Set;
  * The SQL for one filter of a search. Each statement has only one reasonable plan.
  *
  * @param ranges queries that together list the matching IDs, each in order. They take {@code
- *     values}, the shard, the ID to start after, and a limit
+ *     values}, the shard, and the ID to start after
  * @param probe a condition that tests the transaction {@code c.tx} by its primary key. It takes
  *     {@code values} and the shard
  */
 record SearchFilter(List<String> ranges, String probe, List<Object> values) {
 
-  /** Must equal the indexed expression in postgresql-indexes.sql. */
-  private static final String DEFINITION =
-      """
-      case when length(body) = 0 then null when length(body) > get_byte(body, 0) + 1
-        then substr(body, 1, get_byte(body, 0) + get_byte(body, get_byte(body, 0) + 1) + 2) end\
-      """;
-
   /** Returns all filters but the age. Those that always have an index come first. */
-  static List<SearchFilter> of(SearchCriteria criteria, JdbcDialect dialect, TableNames names) {
+  static List<SearchFilter> of(SearchCriteria criteria, TableNames names) {
     List<SearchFilter> filters = new ArrayList<>();
-    criteria.tags().forEach((name, value) -> filters.add(tag(name, value, dialect, names)));
+    criteria.tags().forEach((name, value) -> filters.add(tag(name, value, names)));
     if (criteria.statuses().size() < TxHead.Status.values().length) {
       filters.add(statuses(criteria.statuses(), names));
     }
     if (criteria.definition() != null) {
-      filters.add(definition(criteria.definition(), dialect, names));
+      filters.add(definition(criteria.definition(), names));
     }
     if (filters.isEmpty() && !criteria.isByAge()) {
       filters.add(
@@ -44,9 +37,8 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
     return filters;
   }
 
-  private static SearchFilter tag(
-      String name, String value, JdbcDialect dialect, TableNames names) {
-    String id = dialect == JdbcDialect.POSTGRESQL ? "tx collate \"POSIX\"" : "tx";
+  private static SearchFilter tag(String name, String value, TableNames names) {
+    String id = names.dialect().taggedId();
     return new SearchFilter(
         List.of(
             range(names.tag(), "tag_value = ? and tag_name = ?", "shard, tag_name, tag_value", id)),
@@ -67,17 +59,14 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
         List.of());
   }
 
-  private static SearchFilter definition(ProtocolId id, JdbcDialect dialect, TableNames names) {
+  private static SearchFilter definition(ProtocolId id, TableNames names) {
     byte[] prefix = Arrays.copyOf(id.encode(), id.encode().length - Integer.BYTES);
-    boolean isH2 = dialect == JdbcDialect.H2;
-    String matches =
-        (isH2 ? "cast(body as varbinary(%s)) = ?" : "substr(body, 1, %s) = ?")
-            .formatted(prefix.length);
+    String matches = names.dialect().bodyStart(prefix.length) + " = ?";
     return new SearchFilter(
         List.of(
             range(
                 names.log(),
-                "kind = 0 and " + (isH2 ? matches : DEFINITION + " = ?"),
+                "kind = 0 and " + names.dialect().definition(prefix.length) + " = ?",
                 "shard",
                 "tx")),
         probe(names.log(), matches, "seq = 0"),
@@ -86,7 +75,7 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
 
   /** H2 reads an index in order only if the constant columns are part of the ordering too. */
   private static String range(String table, String condition, String constants, String id) {
-    return "select tx from %1$s where %2$s and shard = ? and %4$s > ? order by %3$s, %4$s fetch first ? rows only"
+    return "select tx from %1$s where %2$s and shard = ? and %4$s > ? order by %3$s, %4$s"
         .formatted(table, condition, constants, id);
   }
 

@@ -28,25 +28,21 @@ final class SearchPlan {
   /** Common filters usually fill a page from this many, which spares a sort of the whole log. */
   private static final int OLDEST_FIRST = 20_000;
 
-  private static final String CANDIDATES = "unnest(cast(? as varchar array)) with ordinality";
-
   private final Connection connection;
   private final String shard;
   private final TableNames names;
+  private final Dialect dialect;
   private final SearchCriteria criteria;
   private final List<SearchFilter> filters;
 
-  SearchPlan(
-      Connection connection,
-      String shard,
-      TableNames names,
-      JdbcDialect dialect,
-      SearchCriteria criteria) {
+  SearchPlan(Connection connection, String shard, TableNames names, SearchCriteria criteria) {
+
     this.connection = connection;
     this.shard = shard;
     this.names = names;
+    this.dialect = names.dialect();
     this.criteria = criteria;
-    this.filters = SearchFilter.of(criteria, dialect, names);
+    this.filters = SearchFilter.of(criteria, names);
   }
 
   /** Returns the next matches in order; fewer than {@code limit} only if there are no more. */
@@ -65,10 +61,13 @@ final class SearchPlan {
     for (String from = after; found.size() < limit; ) {
       Block block = sparsest(from, BLOCK);
       List<Object> parameters = new ArrayList<>();
-      parameters.add(block.ids().toArray(String[]::new));
+
       String sql =
-          "select tx from %s c (tx, n) where true%s order by n fetch first ? rows only"
-              .formatted(CANDIDATES, probes(block.filter(), parameters));
+          "select tx from %s where true%s order by n %s"
+              .formatted(
+                  dialect.numbered("c", "tx", block.ids(), parameters),
+                  probes(block.filter(), parameters),
+                  dialect.limit("?"));
       parameters.add(limit - found.size());
       found.addAll(
           Statements.query(connection, sql, row -> row.getString(1), parameters.toArray()));
@@ -99,7 +98,8 @@ final class SearchPlan {
     List<Object> parameters = new ArrayList<>(filter.values());
     Collections.addAll(parameters, shard, after, limit);
     List<String> ids = new ArrayList<>();
-    for (String sql : filter.ranges()) {
+    for (String range : filter.ranges()) {
+      String sql = range + " " + dialect.limit("?");
       ids.addAll(Statements.query(connection, sql, row -> row.getString(1), parameters.toArray()));
     }
     // A transaction may have moved from one range to the next in between.
@@ -140,10 +140,12 @@ final class SearchPlan {
       applied = block.filter();
       // The limit keeps the lookup from being repeated for each use of its result.
       source =
-          "(select u.tx, (select started from %s h where shard = ? and h.tx = u.tx) as started from %s u (tx, n) order by started, tx fetch first %s rows only) c where true"
-              .formatted(names.head(), CANDIDATES, SORTED_MAX);
+          "(select u.tx, (select started from %s h where shard = ? and h.tx = u.tx) as started from %s order by started, tx %s) c where true"
+              .formatted(
+                  names.head(),
+                  dialect.numbered("u", "tx", block.ids(), parameters),
+                  dialect.limit(SORTED_MAX));
       order = "started, tx";
-      parameters.add(block.ids().toArray(String[]::new));
     }
     Position from = new Position("", requireNonNullElse(criteria.from(), Instant.EPOCH));
     if (after != null && criteria.order().compare(after, from) > 0) {
@@ -159,10 +161,15 @@ final class SearchPlan {
         """
         select tx, started from (
           select tx, started from %s and started < ? and started >= ? and (started <> ? or tx > ?)
-          order by %s fetch first %s rows only) c
-        where true%s order by started, tx fetch first ? rows only
+          order by %s %s) c
+        where true%s order by started, tx %s
         """
-            .formatted(source, order, window, probes(applied, parameters));
+            .formatted(
+                source,
+                order,
+                dialect.limit(window),
+                probes(applied, parameters),
+                dialect.limit("?"));
     parameters.add(limit);
     return Statements.query(
         connection,

@@ -22,15 +22,14 @@ final class SignalTable implements SignalStore {
 
   private final String shard;
   private final String table;
-  private final JdbcDialect dialect;
+  private final Dialect dialect;
   private final Database database;
   private final InstantSource clock;
 
-  SignalTable(
-      String shard, TableNames names, JdbcDialect dialect, Database database, InstantSource clock) {
+  SignalTable(String shard, TableNames names, Database database, InstantSource clock) {
     this.shard = shard;
     this.table = names.signal();
-    this.dialect = dialect;
+    this.dialect = names.dialect();
     this.database = database;
     this.clock = clock;
   }
@@ -64,13 +63,7 @@ final class SignalTable implements SignalStore {
   private Optional<byte[]> putUnlessLocked(
       Connection connection, TxId tx, String slot, byte[] body, Instant due) throws SQLException {
     try {
-      if (dialect == JdbcDialect.POSTGRESQL) {
-        boolean unused =
-            Statements.exists(
-                connection,
-                "select set_config('lock_timeout', ?, true)",
-                body.length == 0 ? "100ms" : "2s");
-      }
+      dialect.limitLockWait(connection, Duration.ofMillis(body.length == 0 ? 100 : 2_000));
       return Optional.of(put(connection, tx, slot, body, due));
     } catch (SQLException failure) {
       if (SqlFailures.of(failure) != SqlFailures.BLOCKED) {
@@ -89,11 +82,12 @@ final class SignalTable implements SignalStore {
 
   private byte[] put(Connection connection, TxId tx, String slot, byte[] body, Instant due)
       throws SQLException {
-    // On PostgreSQL a failed statement would abort the application's transaction; on H2 it does
-    // not.
     String insert =
-        "insert into %s (shard, tx, slot, body, pending, due) values (?, ?, ?, ?, ?, ?)%s"
-            .formatted(table, dialect == JdbcDialect.POSTGRESQL ? " on conflict do nothing" : "");
+        dialect.insertIfAbsent(
+            "insert into "
+                + table
+                + " (shard, tx, slot, body, pending, due) values (?, ?, ?, ?, ?, ?)",
+            "shard, tx, slot");
     try {
       if (Statements.update(
               connection,
@@ -143,8 +137,8 @@ final class SignalTable implements SignalStore {
     String find =
         "select tx, slot from "
             + table
-            + " where shard = ? and pending = true and due <= ? order by due fetch first ? rows"
-            + " only";
+            + " where shard = ? and pending = true and due <= ? order by due "
+            + dialect.limit("?");
     List<Key> due =
         database.autocommit(
             "signals",

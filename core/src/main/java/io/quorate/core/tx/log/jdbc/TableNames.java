@@ -1,46 +1,23 @@
 package io.quorate.core.tx.log.jdbc;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
-import java.sql.Statement;
 
-/** The names of the tables, as they are written in SQL. */
-record TableNames(String prefix) {
+/** The names of the tables, as they are written in the SQL of their database. */
+record TableNames(Dialect dialect, String prefix) {
   /**
    * Finds the tables on this connection's search path and qualifies their names with database and
    * schema. A connection with another search path then uses the same tables, and one to another
    * database fails instead of writing to tables that no coordinator reads.
    */
-  static TableNames resolve(Connection connection, JdbcDialect dialect, String tablePrefix)
+  static TableNames resolve(Connection connection, Dialect dialect, String tablePrefix)
       throws SQLException {
-    String epoch = new TableNames(tablePrefix).epoch();
-    try (Statement statement = connection.createStatement()) {
-      return switch (dialect) {
-        case POSTGRESQL -> {
-          String sql =
-              "select current_database(), nspname from pg_namespace where oid ="
-                  + " (select relnamespace from pg_class where oid = '"
-                  + epoch
-                  + "'::regclass)";
-          try (ResultSet row = statement.executeQuery(sql)) {
-            row.next();
-            yield qualified(row.getString(1), row.getString(2), tablePrefix);
-          }
-        }
-        case H2 -> {
-          try (ResultSet row = statement.executeQuery("select * from " + epoch + " where false")) {
-            ResultSetMetaData table = row.getMetaData();
-            yield qualified(table.getCatalogName(1), table.getSchemaName(1), tablePrefix);
-          }
-        }
-      };
-    }
+    String qualifier = dialect.qualifier(connection, new TableNames(dialect, tablePrefix).epoch());
+    return new TableNames(dialect, qualifier + "." + tablePrefix);
   }
 
-  private static TableNames qualified(String database, String schema, String tablePrefix) {
-    return new TableNames(quoted(database) + "." + quoted(schema) + "." + tablePrefix);
+  static String quoted(String database, String schema) {
+    return quoted(database) + "." + quoted(schema);
   }
 
   private static String quoted(String identifier) {

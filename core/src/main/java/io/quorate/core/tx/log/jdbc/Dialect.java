@@ -1,0 +1,140 @@
+package io.quorate.core.tx.log.jdbc;
+
+import io.quorate.core.tx.internal.SqlScript;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Everything in which the log's databases differ. The defaults are standard SQL. Immutable. */
+interface Dialect {
+  /** Returns the dialect of a connection, or throws {@link IllegalArgumentException}. */
+  static Dialect of(Connection connection) throws SQLException {
+    String product = connection.getMetaData().getDatabaseProductName();
+    return switch (product) {
+      case "PostgreSQL" -> new PostgresDialect();
+      case "H2" -> H2Dialect.of(connection);
+      default ->
+          throw new IllegalArgumentException(
+              "dataSource: a database named \"" + product + "\" (expected: PostgreSQL or H2)");
+    };
+  }
+
+  /** Returns the resource with the required tables. */
+  String schema();
+
+  /** Returns the features that have scripts of their own, in the order in which those run. */
+  List<String> features();
+
+  /** Returns the resource with the tables of a feature. */
+  default String script(String feature) {
+    return schema().replace(".sql", "-" + feature + ".sql");
+  }
+
+  /** Runs the script of a feature on a log that may be in use. */
+  default void createFeature(Connection connection, SqlScript script) throws SQLException {
+    script.run(connection);
+  }
+
+  /** Runs the script of the search indexes on a log that may be in use. */
+  default void createIndexes(Connection connection, SqlScript script) throws SQLException {
+    script.run(connection);
+  }
+
+  /** Returns the quoted database and schema in which this connection finds a table. */
+  String qualifier(Connection connection, String table) throws SQLException;
+
+  LogTables tables(String shard, TableNames names, SessionTimeouts timeouts);
+
+  /** Returns empty if the database supports only one active coordinator. */
+  Optional<ReplicaTables> replicas(String shard, TableNames names);
+
+  /** Returns the query for the database's time, in seconds since 1970. */
+  String now();
+
+  /** Returns the query for a connection's server and database; see {@link JoinGuard}. */
+  String location();
+
+  /**
+   * Returns an expression on the epoch table that starts with the server of {@link #location}, and
+   * changes with a failover.
+   */
+  String server();
+
+  /** Returns whether a server's tables can be replaced while the log is open. */
+  default boolean canBeRestored() {
+    return true;
+  }
+
+  /**
+   * Returns the shard's identity, which it draws if there is none; empty if it cannot be stored.
+   */
+  String identity(Connection connection, String shard, TableNames names) throws SQLException;
+
+  /**
+   * Returns an insert that leaves its transaction usable if the key exists. It then either changes
+   * no row or fails with a duplicate key.
+   */
+  default String insertIfAbsent(String insert, String key) {
+    return insert;
+  }
+
+  /** Runs the insert of a first record, and inserts its tags. */
+  default void insertBegin(
+      Connection connection,
+      String insert,
+      List<Object> values,
+      TagRows tags,
+      String shard,
+      TableNames names)
+      throws SQLException {
+    Statements.update(connection, insert, values.toArray());
+    tags.insert(connection, shard, names);
+  }
+
+  /** Bounds the lock waits of the current transaction, if the session does not. */
+  default void limitLockWait(Connection connection, Duration wait) throws SQLException {}
+
+  /** Returns the clause that limits a result to a literal number of rows, or to {@code ?}. */
+  default String limit(Object rows) {
+    return "fetch first " + rows + " rows only";
+  }
+
+  /** Returns the condition that a column has one of the values, and adds its parameters. */
+  default String oneOf(String column, Object[] values, List<Object> parameters) {
+    parameters.add(values);
+    return column + " = any(?)";
+  }
+
+  /** Returns a table of IDs with their position {@code n}, and adds its parameter. */
+  default String numbered(String alias, String column, List<String> ids, List<Object> parameters) {
+    parameters.add(ids.toArray(String[]::new));
+    return "unnest(cast(? as varchar array)) with ordinality %s (%s, n)".formatted(alias, column);
+  }
+
+  /** Sets up the current transaction for the statements of a search. */
+  default void beginSearch(Connection connection, long timeoutMillis) throws SQLException {}
+
+  /** Returns the column {@code tx} as the index of the tags orders it. */
+  default String taggedId() {
+    return "tx";
+  }
+
+  /** Returns an expression for the first bytes of {@code body}. */
+  default String bodyStart(int bytes) {
+    return "substr(body, 1, " + bytes + ")";
+  }
+
+  /** Returns an expression for {@code body}, which may leave out what lies between its two ends. */
+  default String bodyEnds(int firstBytes, int lastBytes) {
+    return "body";
+  }
+
+  /**
+   * Returns the indexed expression for a first record's family and name, which have this length.
+   */
+  default String definition(int bytes) {
+    return bodyStart(bytes);
+  }
+}

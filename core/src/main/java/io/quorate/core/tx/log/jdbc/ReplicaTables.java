@@ -1,0 +1,75 @@
+package io.quorate.core.tx.log.jdbc;
+
+import io.quorate.core.internal.tx.Membership;
+import io.quorate.core.tx.TxId;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The statements of one dialect for a group of replicas. Each method takes a connection in
+ * autocommit mode and commits by itself. Thread-safe.
+ *
+ * <p>The group holds the shard's lease under one name, so single coordinators, including those of
+ * earlier releases, wait for it as for any holder.
+ */
+interface ReplicaTables {
+  /** The number of inbox requests in one poll. */
+  int REQUESTS_MAX = 64;
+
+  /**
+   * A transaction that a member has won, and whether its last owner had claimed it without writing.
+   */
+  record Claimed(TxId tx, long token, long previousOwner, boolean wasClaimedBefore) {}
+
+  /**
+   * What a poll looks for: up to {@code limit} due transactions, without these IDs and encoded
+   * definitions.
+   */
+  record Wanted(Member member, String[] skipped, byte[][] unknown, BigDecimal now, int limit) {}
+
+  boolean areTablesPresent(Connection connection) throws SQLException;
+
+  /** Adds a member; returns empty if no group holds the log. */
+  Optional<Member> add(Connection connection, String owner, Duration lease) throws SQLException;
+
+  /**
+   * Renews the member's lease and the group's; returns false if the member is fenced. The group's
+   * row is skipped if it is locked, which a claim or another renewal does only while extending it.
+   */
+  boolean renew(Connection connection, Member member, Instant logTime) throws SQLException;
+
+  /** Returns false if the peer has renewed its lease, or one of its transactions is still open. */
+  boolean remove(Connection connection, Membership.Peer peer) throws SQLException;
+
+  /** Removes a member, and releases the log if it was the last; returns whether it was. */
+  boolean leave(Connection connection, Member member) throws SQLException;
+
+  /**
+   * A compare-and-set on owner and token. An owner that was no member at the time of the poll never
+   * becomes one, so the list of members need not be read again. The new token is drawn after the
+   * heads are locked, and is therefore larger than any that they have had, even if the counter has
+   * gone back.
+   */
+  List<Claimed> claim(
+      Connection connection, Member member, Collection<Membership.Candidate> candidates)
+      throws SQLException;
+
+  /** Gives up those transactions that the member still owns with these tokens. */
+  int release(Connection connection, Member member, Collection<Membership.Held> all)
+      throws SQLException;
+
+  /**
+   * Reads the rows of {@link PollQuery} from one snapshot; on a read-only server, without the
+   * group's.
+   */
+  void poll(Connection connection, Wanted wanted, Statements.RowHandler rows) throws SQLException;
+
+  /** Fails on a read-only server. */
+  void requirePrimary(Connection connection) throws SQLException;
+}
