@@ -128,6 +128,8 @@
     <liquibase.version>4.33.0</liquibase.version>
     <mariadb.version>4.0.0</mariadb.version>
     <micrometer.version>1.18.0</micrometer.version>
+    <mybatis.version>3.6.0</mybatis.version>
+    <mybatis-spring.version>4.1.0</mybatis-spring.version>
     <mysql.version>9.7.0</mysql.version>
     <netty.version>4.2.21.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
@@ -402,6 +404,21 @@
         <groupId>org.springframework</groupId>
         <artifactId>spring-jdbc</artifactId>
         <version>${spring.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.flywaydb</groupId>
+        <artifactId>flyway-mysql</artifactId>
+        <version>${flyway.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mybatis</groupId>
+        <artifactId>mybatis-spring</artifactId>
+        <version>${mybatis-spring.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mybatis</groupId>
+        <artifactId>mybatis</artifactId>
+        <version>${mybatis.version}</version>
       </dependency>
       <dependency>
         <groupId>org.flywaydb</groupId>

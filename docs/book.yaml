@@ -83,6 +83,7 @@ navigation:
       - { page: docs/reference/two-phase-commit.md }
       - { page: docs/reference/coordinator.md }
       - { page: docs/reference/barrier.md }
+      - { page: docs/reference/mysql.md }
       - { page: docs/reference/participants.md }
       - { page: docs/reference/payloads.md }
       - { page: docs/reference/search.md }

@@ -39,8 +39,7 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: "22"
-      - if: matrix.module == 'etcd' || matrix.module == 'operator' || matrix.module == 'demo'
-        uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
       - run: .ci/long --drill ${{ matrix.module }}

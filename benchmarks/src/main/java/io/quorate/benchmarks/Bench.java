@@ -22,6 +22,7 @@ import io.quorate.benchmarks.report.ReportTable;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.ClassPaths;
 import io.quorate.benchmarks.run.Forks;
+import io.quorate.benchmarks.run.MySqlDatabases;
 import io.quorate.benchmarks.run.PostgresServer;
 import io.quorate.benchmarks.run.SideBySide;
 import io.quorate.benchmarks.run.SubjectSpec;
@@ -33,6 +34,7 @@ import io.quorate.benchmarks.safety.Trap;
 import io.quorate.benchmarks.subjects.GatewayNeeds;
 import io.quorate.benchmarks.subjects.GatewayProcess;
 import io.quorate.core.time.Ticker;
+import io.quorate.harness.MySql;
 import io.quorate.harness.ProcessGroup;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -158,6 +160,9 @@ public final class Bench {
   }
 
   private Report compare(Benchmark asked, boolean quick, Duration budget) throws Exception {
+    if (asked.equals(Catalog.MYSQL)) {
+      return compareOnMySql(quick, budget);
+    }
     boolean isGateway = asked.equals(Gateways.BENCHMARK);
     Benchmark benchmark = isGateway ? Gateways.runnable(GatewayProcess::missingProgram) : asked;
     return withForks(
@@ -174,6 +179,25 @@ public final class Bench {
               ? GatewayNeeds.added(report, benchmark, measured.rounds(), work, progress)
               : report;
         });
+  }
+
+  private Report compareOnMySql(boolean quick, Duration budget) throws Exception {
+    Benchmark benchmark = Catalog.MYSQL;
+    Path work = workDirectory(benchmark.name());
+    Machine idle = Machine.here(work);
+    try (ProcessGroup processes = ProcessGroup.guarded();
+        MySql server = MySql.start(MySql.Product.MYSQL, work.resolve("mysql"))) {
+      var databases = new MySqlDatabases(server);
+      var run =
+          new SideBySide(
+              new Forks(new ClassPaths(home), processes), Ticker.system(), work, progress);
+      var measured =
+          run.run(
+              benchmark,
+              benchmark.schedule(quick).within(budget, benchmark.subjects().size()),
+              databases);
+      return Report.of(benchmark, quick, idle.with(databases.describe()), now(), measured);
+    }
   }
 
   private Benchmark pairs(Benchmark benchmark, List<Path> jars) throws IOException {

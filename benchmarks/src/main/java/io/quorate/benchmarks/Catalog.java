@@ -1,5 +1,6 @@
 package io.quorate.benchmarks;
 
+import io.quorate.benchmarks.kit.Load;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.Benchmark.Comparison;
 import io.quorate.benchmarks.run.Schedule;
@@ -10,6 +11,7 @@ import io.quorate.benchmarks.subjects.ForcePerFile;
 import io.quorate.benchmarks.subjects.QuorateSaga;
 import io.quorate.benchmarks.subjects.QuorateWal;
 import io.quorate.saga.Durability;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,6 +95,19 @@ final class Catalog {
               "A file per caller keeps no order between records: it shows what the disk gives, not"
                   + " a log anyone could recover from."));
 
+  static final Benchmark MYSQL =
+      new Benchmark(
+          "mysql",
+          "sagas of three steps, with their log in the installed MySQL",
+          "sagas",
+          List.of(SEATA, JDBC_EACH),
+          List.of(new Comparison(JDBC_EACH.name(), SEATA.name())),
+          onMySql(5),
+          onMySql(1),
+          List.of(
+              "Seata runs its engine alone, without a transaction coordinator, and also fsyncs the"
+                  + " beginning of each step."));
+
   private static final List<Benchmark> ALL =
       List.of(
           SAGA,
@@ -100,9 +115,21 @@ final class Catalog {
           RaftGroups.BENCHMARK,
           EtcdServers.BENCHMARK,
           Gateways.BENCHMARK,
-          Transactions.BENCHMARK);
+          Transactions.BENCHMARK,
+          MYSQL);
 
   private Catalog() {}
+
+  private static Schedule onMySql(int rounds) {
+    return new Schedule(
+        rounds,
+        List.of(Load.platform(1), Load.platform(64)),
+        Schedule.Turns.ROTATED,
+        Duration.ofSeconds(20),
+        Duration.ofSeconds(1),
+        Duration.ofSeconds(3),
+        Duration.ofMinutes(2).multipliedBy(rounds));
+  }
 
   private static SubjectSpec saga(String log, Durability durability) {
     return SubjectSpec.ours(

@@ -234,6 +234,10 @@ sealed interface CommandLine {
           Resilience.NAME + ": with other options (expected: --quick or --pictures)");
     }
     Benchmark benchmark = Catalog.named(name).orElseThrow(() -> unknown(name));
+    if (countForces && benchmark.equals(Catalog.MYSQL)) {
+      throw new IllegalArgumentException(
+          "--count-forces: with mysql (expected: another benchmark)");
+    }
     return countForces
         ? new CountForces(benchmark)
         : new Compare(

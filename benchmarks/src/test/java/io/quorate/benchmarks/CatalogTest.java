@@ -168,8 +168,8 @@ final class CatalogTest {
       delimiter = '|',
       textBlock =
           """
-          nothing            | nothing: no such benchmark (expected: one of saga, wal, raft, etcd, gateway, tx, registry, resilience, txsafety, txfailover, jmh, pages)
-          --quick            | nothing: no such benchmark (expected: one of saga, wal, raft, etcd, gateway, tx, registry, resilience, txsafety, txfailover, jmh, pages)
+          nothing            | nothing: no such benchmark (expected: one of saga, wal, raft, etcd, gateway, tx, mysql, registry, resilience, txsafety, txfailover, jmh, pages)
+          --quick            | nothing: no such benchmark (expected: one of saga, wal, raft, etcd, gateway, tx, mysql, registry, resilience, txsafety, txfailover, jmh, pages)
           saga wal           | arguments: [saga, wal] (expected: at most 1)
           jmh a b            | arguments: [jmh, a, b] (expected: at most 2)
           saga --fast        | --fast: unknown option

@@ -179,11 +179,11 @@ public final class SagaCoordinator implements AutoCloseable {
   }
 
   /**
-   * Opens one of several equal replicas on a log in PostgreSQL. Each replica runs the sagas that it
-   * starts, can query, cancel and resolve any saga, and takes over those of a replica that is
-   * closed or has not renewed its {@link RuntimeConfig#lease}. Replicas may have different
-   * definitions, and each takes over only sagas that it can run. A replica that was taken for dead
-   * is fenced, and rejoins automatically.
+   * Opens one of several equal replicas on a log in PostgreSQL, MySQL or MariaDB. Each replica runs
+   * the sagas that it starts, can query, cancel and resolve any saga, and takes over those of a
+   * replica that is closed or has not renewed its {@link RuntimeConfig#lease}. Replicas may have
+   * different definitions, and each takes over only sagas that it can run. A replica that was taken
+   * for dead is fenced, and rejoins automatically.
    *
    * <p>Concurrency limits apply to each replica. On H2, and while a coordinator from {@link #open}
    * or {@link #join} holds the log, this coordinator behaves as described for {@code join}.

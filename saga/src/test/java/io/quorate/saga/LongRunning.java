@@ -47,14 +47,14 @@ abstract class LongRunning extends Running {
   enum Setup {
     FILE,
     H2,
-    POSTGRES_STANDBY,
-    POSTGRES_REPLICAS
+    STANDBY,
+    REPLICAS
   }
 
   static final Duration FORTNIGHT = Duration.ofDays(14);
 
   private static final AtomicInteger SHARDS = new AtomicInteger();
-  private static @Nullable HikariDataSource postgres;
+  private static @Nullable HikariDataSource pool;
 
   final List<String> calls = new CopyOnWriteArrayList<>();
   final List<TxEvent> events = new CopyOnWriteArrayList<>();
@@ -72,21 +72,23 @@ abstract class LongRunning extends Running {
   private Setup setup = Setup.FILE;
   @TempDir Path directory;
 
-  static synchronized DataSource postgres() throws SQLException {
-    if (postgres == null) {
-      postgres =
-          Replicas.prepare(
-              Postgres.shared()
-                  .url(requireNonNull(Postgres.shared().newDatabase().getDatabaseName())));
+  /** Returns the URL of a new database on the server for standbys and replicas. */
+  String newDatabase() throws SQLException {
+    return Postgres.shared().url(requireNonNull(Postgres.shared().newDatabase().getDatabaseName()));
+  }
+
+  DataSource server() throws SQLException {
+    if (pool == null) {
+      pool = Replicas.prepare(newDatabase());
     }
-    return postgres;
+    return pool;
   }
 
   @AfterAll
   static synchronized void closePool() {
-    if (postgres != null) {
-      postgres.close();
-      postgres = null;
+    if (pool != null) {
+      pool.close();
+      pool = null;
     }
   }
 
@@ -111,11 +113,11 @@ abstract class LongRunning extends Running {
     switch (setup) {
       case FILE -> instances.add(opened(SagaCoordinator.open(fileLog(), config, sagas)));
       case H2 -> instances.add(opened(SagaCoordinator.open(jdbcLog(), config, sagas)));
-      case POSTGRES_STANDBY -> {
+      case STANDBY -> {
         instances.add(opened(SagaCoordinator.open(jdbcLog(), config, sagas)));
         instances.add(opened(SagaCoordinator.join(jdbcLog(), config.withOwner("standby"), sagas)));
       }
-      case POSTGRES_REPLICAS -> {
+      case REPLICAS -> {
         instances.add(opened(SagaCoordinator.share(jdbcLog(), config, sagas)));
         instances.add(opened(SagaCoordinator.share(jdbcLog(), config, sagas)));
       }
@@ -173,7 +175,7 @@ abstract class LongRunning extends Running {
   }
 
   DataSource source() throws SQLException {
-    return setup == Setup.H2 ? database : postgres();
+    return setup == Setup.H2 ? database : server();
   }
 
   SagaCoordinator owner() {

@@ -108,7 +108,7 @@ class MigratedWaitTest extends LongRunning {
 
   @Test
   void signals_for_sagas_that_no_replica_can_run_do_not_hold_up_the_others() throws Exception {
-    Replicas replicas = opened(new Replicas(postgres()));
+    Replicas replicas = opened(new Replicas(server()));
     var withdrawn = SagaDefinition.named("withdrawn", 1, String.class).then(approval).build();
     List<TxId> stranded = IntStream.range(0, 70).mapToObj(n -> replicas.id("old-" + n)).toList();
     try (SagaCoordinator old = replicas.start(withdrawn).sagas()) {
@@ -122,7 +122,7 @@ class MigratedWaitTest extends LongRunning {
     sagas.start(order, id, "lamp");
 
     for (List<TxId> batch : List.of(stranded, List.of(id))) {
-      try (Connection connection = postgres().getConnection()) {
+      try (Connection connection = server().getConnection()) {
         connection.setAutoCommit(false);
         batch.forEach(each -> sagas.signalWithin(each, approval, "yes", connection));
         connection.commit();

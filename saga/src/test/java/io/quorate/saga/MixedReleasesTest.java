@@ -93,7 +93,7 @@ class MixedReleasesTest extends LongRunning {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"POSTGRES_STANDBY", "POSTGRES_REPLICAS"})
+  @EnumSource(names = {"STANDBY", "REPLICAS"})
   void an_old_release_applies_the_signal_for_a_renamed_step(Setup setup) throws Exception {
     start(setup, v1);
 
@@ -104,7 +104,7 @@ class MixedReleasesTest extends LongRunning {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"POSTGRES_STANDBY", "POSTGRES_REPLICAS"})
+  @EnumSource(names = {"STANDBY", "REPLICAS"})
   void the_signal_for_an_added_step_waits_for_the_release_that_has_it(Setup setup)
       throws Exception {
     var added =
@@ -122,7 +122,7 @@ class MixedReleasesTest extends LongRunning {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"H2", "POSTGRES_STANDBY", "POSTGRES_REPLICAS"})
+  @EnumSource(names = {"H2", "STANDBY", "REPLICAS"})
   void an_unreadable_signal_parks_its_expired_wait_until_a_release_can_read_it(Setup setup)
       throws Exception {
     start(setup, saga(1, hold, steps.await("approval", NARROW, FORTNIGHT)));
@@ -140,7 +140,7 @@ class MixedReleasesTest extends LongRunning {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"H2", "POSTGRES_STANDBY", "POSTGRES_REPLICAS"})
+  @EnumSource(names = {"H2", "STANDBY", "REPLICAS"})
   void an_unreadable_reply_waits_for_a_release_that_can_read_it(Setup setup) throws Exception {
     Step.Work<String> send = (call, order) -> calls.add(call.key());
     var wide = steps.pivotRequest("check", String.class, send).replyTimeout(FORTNIGHT);
@@ -236,7 +236,7 @@ class MixedReleasesTest extends LongRunning {
   void an_unreadable_reply_is_ignored_if_its_saga_ends_during_the_call() throws Exception {
     Step.Work<String> send = (call, order) -> calls.add(call.key());
     var saga = saga(1, steps.pivotRequest("check", NARROW, send).replyTimeout(FORTNIGHT));
-    start(Setup.POSTGRES_REPLICAS, saga);
+    start(Setup.REPLICAS, saga);
     awaitWaiting(ID);
     Scheduler system = Scheduler.system();
     InvocationHandler endsSagaAfterRefusal =
@@ -270,7 +270,7 @@ class MixedReleasesTest extends LongRunning {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"POSTGRES_STANDBY", "POSTGRES_REPLICAS"})
+  @EnumSource(names = {"STANDBY", "REPLICAS"})
   void messages_for_a_version_that_was_rolled_back_are_stored(Setup setup) throws Exception {
     var check =
         steps
@@ -291,7 +291,7 @@ class MixedReleasesTest extends LongRunning {
   @Test
   void signals_that_no_replica_can_run_do_not_fill_the_inbox() throws Exception {
     var rolledBack = saga(2, approval);
-    deploy(Setup.POSTGRES_REPLICAS, v1);
+    deploy(Setup.REPLICAS, v1);
     sender().close();
     SagaCoordinator newer = standby(rolledBack);
     try (Connection local = source().getConnection();
@@ -317,7 +317,7 @@ class MixedReleasesTest extends LongRunning {
 
   @Test
   void a_release_that_cannot_decode_the_input_accepts_a_signal() throws Exception {
-    deploy(Setup.POSTGRES_REPLICAS, saga(1, approval));
+    deploy(Setup.REPLICAS, saga(1, approval));
     owner().start(saga(1, approval), ID, "escalated");
 
     standby(SagaDefinition.named(v1.id().name(), 1, NARROW).then(approval).build())
@@ -339,7 +339,7 @@ class MixedReleasesTest extends LongRunning {
             .migrate(Migration.<String>from(1).keep("approval").add("review"))
             .migrate(Migration.<String>from(2).keep("approval").rename("audit", "review"))
             .build();
-    start(Setup.POSTGRES_REPLICAS, saga(1, approval));
+    start(Setup.REPLICAS, saga(1, approval));
 
     standby(second).signal(ID, audit, "yes");
 

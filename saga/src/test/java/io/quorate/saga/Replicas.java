@@ -64,7 +64,8 @@ final class Replicas implements AutoCloseable {
     JdbcTransactionLog.createTables(pool, "tx_");
     try (Connection connection = pool.getConnection();
         Statement statement = connection.createStatement()) {
-      Barrier.postgres().createTable(connection);
+      (url.startsWith("jdbc:postgresql:") ? Barrier.postgres() : Barrier.mysql())
+          .createTable(connection);
       statement.execute("create table effect (number serial, tx text, what text)");
     }
     return pool;

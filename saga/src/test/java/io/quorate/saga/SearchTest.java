@@ -19,6 +19,7 @@ import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.search.TransactionSearch;
 import io.quorate.core.tx.search.TxQuery;
 import io.quorate.core.tx.search.TxSummary;
+import io.quorate.harness.MySql;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,7 +57,18 @@ class SearchTest {
   @ParameterizedTest
   @EnumSource
   void a_database_finds_every_match_once_and_in_order(TagsTest.Database database) throws Exception {
-    try (HikariDataSource pool = database.create();
+    search(database.create());
+  }
+
+  @Tag("integration")
+  @ParameterizedTest
+  @EnumSource
+  void innodb_finds_every_match_once_and_in_order(MySql.Product product) throws Exception {
+    search(Replicas.prepare(MySql.shared(product).newDatabase()));
+  }
+
+  private static void search(HikariDataSource pool) throws Exception {
+    try (pool;
         var log = JdbcTransactionLog.open(JdbcLogConfig.builder(pool).createTables(true).build());
         var otherShard =
             JdbcTransactionLog.open(JdbcLogConfig.builder(pool).shard("other").build())) {

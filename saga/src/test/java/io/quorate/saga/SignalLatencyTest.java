@@ -47,7 +47,7 @@ class SignalLatencyTest extends LongRunning {
             approval,
             next,
             steps.sleep("pause", Duration.ofSeconds(isWithinTransaction ? 1 : 3)));
-    Replicas replicas = opened(new Replicas(postgres()));
+    Replicas replicas = opened(new Replicas(server()));
     var first = replicas.start(RuntimeConfig.defaults(), order);
     var second = replicas.start(RuntimeConfig.defaults(), order);
 
@@ -85,7 +85,7 @@ class SignalLatencyTest extends LongRunning {
   private TxId send(SagaCoordinator sagas, TxId id, boolean isWithinTransaction)
       throws SQLException {
     if (isWithinTransaction) {
-      try (Connection connection = postgres().getConnection()) {
+      try (Connection connection = server().getConnection()) {
         connection.setAutoCommit(false);
         sagas.signalWithin(id, approval, "yes", connection);
         connection.commit();

@@ -18,6 +18,7 @@ import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.core.tx.search.TxQuery;
 import io.quorate.core.tx.search.TxSummary;
+import io.quorate.harness.MySql;
 import io.quorate.harness.Postgres;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,8 +118,12 @@ class TagsTest {
   @EnumSource
   void every_kind_of_start_writes_tags_and_purging_deletes_them(Database database)
       throws Exception {
+    writeAndPurge(database.create());
+  }
+
+  private void writeAndPurge(HikariDataSource created) throws Exception {
     String value = " <b>'; -- \"{a,b}\" \\ %_=? 客户😀 ";
-    try (var pool = database.create();
+    try (var pool = created;
         var log = open(pool);
         var otherLog = open(pool);
         var sagas = SagaCoordinator.open(log, tagged);
@@ -150,6 +156,10 @@ class TagsTest {
   @ParameterizedTest
   @EnumSource
   void the_largest_tags_fit_beside_a_large_input(Database database) throws Exception {
+    writeLargest(database.create());
+  }
+
+  private void writeLargest(HikariDataSource created) throws Exception {
     SagaBuilder<String> builder = plain();
     TxQuery query = TxQuery.all();
     for (int i = 10; i < 26; i++) {
@@ -160,7 +170,7 @@ class TagsTest {
         .isThrownBy(() -> builder.tag("more", input -> 1))
         .withMessage("tags: 17 (expected: <= 16)");
     var saga = builder.build();
-    try (var pool = database.create();
+    try (var pool = created;
         var log = open(pool);
         var sagas = SagaCoordinator.open(log, saga)) {
       sagas.run(saga, ID, "x".repeat(2 << 20));
@@ -232,5 +242,13 @@ class TagsTest {
 
     assertThat(StoredTags.decode(FactCodec.encode(prefix, facts))).isNotEmpty();
     assertThat(StoredTags.decode(FactCodec.encodeBegin(prefix, facts, Map.of()))).isEmpty();
+  }
+
+  @Tag("integration")
+  @ParameterizedTest
+  @EnumSource
+  void innodb_writes_and_purges_tags(MySql.Product product) throws Exception {
+    writeAndPurge(Replicas.prepare(MySql.shared(product).newDatabase()));
+    writeLargest(Replicas.prepare(MySql.shared(product).newDatabase()));
   }
 }

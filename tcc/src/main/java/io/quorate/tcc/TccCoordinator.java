@@ -115,10 +115,10 @@ public final class TccCoordinator implements AutoCloseable {
   }
 
   /**
-   * Opens one of several equal replicas on a log in PostgreSQL. Each replica runs the transactions
-   * that it begins, can query, cancel and resolve any transaction, and recovers those of a replica
-   * that stops. The first record of a transaction is always fsynced, even with a {@link
-   * TccConfig#lease}, so that every replica can respond to an inquiry.
+   * Opens one of several equal replicas on a log in PostgreSQL, MySQL or MariaDB. Each replica runs
+   * the transactions that it begins, can query, cancel and resolve any transaction, and recovers
+   * those of a replica that stops. The first record of a transaction is always fsynced, even with a
+   * {@link TccConfig#lease}, so that every replica can respond to an inquiry.
    *
    * <p>While a coordinator holds the log alone, which one always does on H2, the others stand by,
    * and new transactions fail with {@link CoordinatorStoppedException}. So they do for a moment

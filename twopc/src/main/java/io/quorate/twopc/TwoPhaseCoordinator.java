@@ -131,10 +131,10 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   }
 
   /**
-   * Opens one of several equal replicas on a log in PostgreSQL, all with the same {@link
-   * TwoPhaseConfig#name()}. Each replica commits the transactions that it begins, and recovers
-   * those of a replica that stops. A prepared branch is presumed aborted only when the replica that
-   * began it can no longer write a decision.
+   * Opens one of several equal replicas on a log in PostgreSQL, MySQL or MariaDB, all with the same
+   * {@link TwoPhaseConfig#name()}. Each replica commits the transactions that it begins, and
+   * recovers those of a replica that stops. A prepared branch is presumed aborted only when the
+   * replica that began it can no longer write a decision.
    *
    * <p>While a coordinator holds the log alone, which one always does on H2, the others stand by,
    * and {@link #begin} throws {@link io.quorate.core.tx.runtime.CoordinatorStoppedException}. So it

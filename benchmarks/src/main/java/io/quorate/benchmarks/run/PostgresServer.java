@@ -19,7 +19,7 @@ import java.util.Map;
  * One PostgreSQL server for a whole run, on the measured file system, that fsyncs every commit.
  * Stops when it is closed or the JVM shuts down.
  */
-public final class PostgresServer implements AutoCloseable {
+public final class PostgresServer implements DatabaseServer, AutoCloseable {
   /** Checked after the start: figures of a server that is not durable would mean nothing. */
   private static final List<String> DURABLE =
       List.of("fsync", "synchronous_commit", "full_page_writes");
@@ -99,13 +99,14 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
-  /** Makes an empty database. */
+  @Override
   public Database create(String name) throws SQLException {
     server.execute("create database " + name);
     return new Database(server.url(name), Postgres.USER, pid);
   }
 
   /** Removes a database with its connections and with what is still prepared in it. */
+  @Override
   public void drop(String name) throws SQLException {
     rollBackPrepared(name);
     server.execute("drop database " + name + " with (force)");

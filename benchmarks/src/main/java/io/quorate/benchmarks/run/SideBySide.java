@@ -54,7 +54,7 @@ public final class SideBySide {
    *
    * @param server for subjects that need a database; {@code null} if none does
    */
-  public Measured run(Benchmark benchmark, Schedule schedule, @Nullable PostgresServer server)
+  public Measured run(Benchmark benchmark, Schedule schedule, @Nullable DatabaseServer server)
       throws IOException, InterruptedException, SQLException {
     Map<String, Map<Load, List<Sample>>> samples = new LinkedHashMap<>();
     Map<String, String> failures = new LinkedHashMap<>();
@@ -81,7 +81,7 @@ public final class SideBySide {
   private void runOnce(
       SubjectSpec subject,
       Schedule schedule,
-      @Nullable PostgresServer server,
+      @Nullable DatabaseServer server,
       Map<String, Map<Load, List<Sample>>> samples,
       Map<String, String> failures)
       throws IOException, InterruptedException, SQLException {

@@ -23,7 +23,7 @@ public final class Trial implements AutoCloseable {
   private final SubjectSpec subject;
   private final Path directory;
   private final Path log;
-  private final @Nullable PostgresServer server;
+  private final @Nullable DatabaseServer server;
   private final @Nullable Database database;
   private final Map<String, String> options;
 
@@ -32,7 +32,7 @@ public final class Trial implements AutoCloseable {
       SubjectSpec subject,
       Path directory,
       Path log,
-      @Nullable PostgresServer server,
+      @Nullable DatabaseServer server,
       @Nullable Database database,
       Map<String, String> options) {
     this.forks = forks;
@@ -50,7 +50,7 @@ public final class Trial implements AutoCloseable {
    * @param server for a subject that needs a database
    */
   public static Trial open(
-      Forks forks, SubjectSpec subject, Path work, @Nullable PostgresServer server)
+      Forks forks, SubjectSpec subject, Path work, @Nullable DatabaseServer server)
       throws IOException, SQLException {
     Path directory = WorkDirectory.emptied(work.resolve("trial"));
     Path log = work.resolve("trial.log");
@@ -95,10 +95,10 @@ public final class Trial implements AutoCloseable {
    * @throws IllegalStateException without a database
    */
   public PostgresServer.Counters counters() throws SQLException {
-    if (server == null) {
+    if (!(server instanceof PostgresServer postgres)) {
       throw new IllegalStateException(subject.name() + " has no database");
     }
-    return server.countersAfterLeaving(
+    return postgres.countersAfterLeaving(
         subject.databases() > 1 ? List.of(DATABASE, SECOND) : List.of(DATABASE));
   }
 

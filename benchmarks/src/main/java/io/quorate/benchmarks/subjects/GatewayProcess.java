@@ -4,11 +4,14 @@ import io.quorate.benchmarks.run.ClassPaths;
 import io.quorate.benchmarks.run.SubjectSpec;
 import io.quorate.harness.Command;
 import io.quorate.harness.Installed;
+import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** How a gateway is started that listens on one port and calls a service at another one. */
 public enum GatewayProcess {
@@ -91,7 +94,7 @@ public enum GatewayProcess {
           root().resolve("quorate"), "gateway", "--config", httpConfig(directory, listen, service));
     }
   },
-  /** Like {@link #QUORATE}, with the class path of this process. */
+  /** Like {@link #QUORATE}, with the Quorate jars of this process. */
   QUORATE_CLASS_PATH {
     @Override
     Command command(Path directory, int listen, int service) throws IOException {
@@ -99,7 +102,7 @@ public enum GatewayProcess {
     }
   },
 
-  /** Like {@link #QUORATE_HTTP}, with the class path of this process. */
+  /** Like {@link #QUORATE_HTTP}, with the Quorate jars of this process. */
   QUORATE_HTTP_CLASS_PATH {
     @Override
     Command command(Path directory, int listen, int service) throws IOException {
@@ -175,9 +178,15 @@ public enum GatewayProcess {
             .formatted(listen, service));
   }
 
-  private static Command fromClassPath(Path config) {
-    return Command.java(
-            System.getProperty("java.class.path"), "io.quorate.gateway.tool.GatewayTool")
+  private static Command fromClassPath(Path config) throws IOException {
+    // This process lacks the gateway's libraries. The launcher resolves them.
+    String unused = Command.of(root().resolve("quorate"), "gateway", "--help").runSuccessfully();
+    String libraries = Files.readString(root().resolve("tools/cli/target/classpath.txt")).strip();
+    String own =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> new File(entry).getName().startsWith("quorate-"))
+            .collect(Collectors.joining(File.pathSeparator));
+    return Command.java(own + File.pathSeparator + libraries, "io.quorate.gateway.tool.GatewayTool")
         .with("--config", config);
   }
 

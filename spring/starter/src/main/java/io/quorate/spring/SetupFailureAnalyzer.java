@@ -20,7 +20,8 @@ final class SetupFailureAnalyzer implements FailureAnalyzer {
       """
       Set quorate.log.initialize-schema to always, or add these scripts from the quorate-core jar \
       to your migrations: META-INF/quorate/sql/log/postgresql.sql, and after it \
-      postgresql-replicas.sql, postgresql-signals.sql and postgresql-search.sql.\
+      postgresql-replicas.sql, postgresql-signals.sql and postgresql-search.sql. For MySQL and \
+      MariaDB, add only META-INF/quorate/sql/log/mysql.sql.\
       """;
 
   @Override

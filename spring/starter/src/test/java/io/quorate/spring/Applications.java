@@ -61,7 +61,11 @@ final class Applications implements AutoCloseable {
   }
 
   Applications() {
-    url = newDatabase();
+    this(newDatabase());
+  }
+
+  Applications(String url) {
+    this.url = url;
   }
 
   static String newDatabase() {

@@ -97,7 +97,8 @@ public final class MySql implements AutoCloseable {
                 "--port=" + port,
                 "--loose-mysqlx=OFF",
                 "--performance-schema=OFF",
-                "--max-connections=400")
+                "--max-connections=400",
+                "--max-allowed-packet=64M")
             .redirectTo(Path.of(directory + ".log"));
     process = processes.start(command);
   }
@@ -152,6 +153,11 @@ public final class MySql implements AutoCloseable {
     return product;
   }
 
+  /** Returns the ID of its process. */
+  public long pid() {
+    return process.pid();
+  }
+
   /** Returns its port. */
   public int port() {
     return port;
@@ -170,9 +176,9 @@ public final class MySql implements AutoCloseable {
     }
   }
 
-  /** Creates a database, and returns its URL including the user. */
+  /** Creates a database unless it exists, and returns its URL including the user. */
   public String create(String database) throws SQLException {
-    execute("create database " + database);
+    execute("create database if not exists " + database);
     execute("grant all on %s.* to %s".formatted(database, USER));
     return product.url(database, port) + "&user=" + USER;
   }

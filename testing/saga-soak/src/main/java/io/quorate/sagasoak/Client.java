@@ -5,7 +5,6 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
 import io.quorate.core.tx.runtime.TransactionReader;
-import io.quorate.harness.Postgres;
 import io.quorate.harness.Release;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -89,7 +88,7 @@ final class Client {
 
   /** Collects the evidence. No saga may be running, because the reads share no snapshot. */
   Audit audit() throws SQLException {
-    try (HikariDataSource pool = Sql.pool(cluster.postgres().url(Postgres.USER), 2);
+    try (HikariDataSource pool = Sql.pool(cluster.url(), 2);
         JdbcTransactionLog log = JdbcTransactionLog.open(JdbcLogConfig.builder(pool).build())) {
       OrderSaga orders = new OrderSaga(pool, "audit", Release.current().name());
       TransactionReader reader =
@@ -102,12 +101,12 @@ final class Client {
       Sql sql = new Sql(pool);
       Map<Order, Status> logged = new HashMap<>();
       // The pattern leaves out two-phase transactions.
-      for (String id : sql.strings("select tx from tx_head where tx ~ '^[A-Z_]+-[0-9]+$'")) {
+      for (String id : sql.strings("select tx from tx_head where tx not like '%.%'")) {
         logged.put(Order.parse(id), Status.of(reader.outcome(new TxId(id)).orElseThrow()));
       }
       List<Audit.Effect> effects =
           sql.query(
-              "select tx, step, undo from effect order by seq",
+              "select tx, step, is_undo from effect order by seq",
               row ->
                   new Audit.Effect(
                       Order.parse(row.getString(1)), row.getString(2), row.getBoolean(3)));

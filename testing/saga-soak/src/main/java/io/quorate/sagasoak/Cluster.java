@@ -3,6 +3,7 @@ package io.quorate.sagasoak;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.harness.Command;
+import io.quorate.harness.MySql;
 import io.quorate.harness.PgBouncer;
 import io.quorate.harness.Postgres;
 import io.quorate.harness.ProcessGroup;
@@ -20,13 +21,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One PostgreSQL server and up to three {@link Service} processes. Each reaches the database
- * through its own TCP proxy, and the last one also through PgBouncer, if that is installed.
+ * One database server and up to three {@link Service} processes. Each reaches the database through
+ * its own TCP proxy, and the last one also through PgBouncer, if that is installed.
  */
 final class Cluster implements AutoCloseable {
   static final List<String> NAMES = List.of("a", "b", "c");
@@ -39,12 +41,15 @@ final class Cluster implements AutoCloseable {
           "-Dorg.slf4j.simpleLogger.showDateTime=true",
           "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS");
 
+  private static final String DATABASE = "orders";
   private static final int POOLER_SESSIONS = 10;
 
   private final Path directory;
   private final Duration lease;
   private final boolean allShare;
-  private final Postgres postgres;
+  private final @Nullable Postgres postgres;
+  private final @Nullable MySql mysql;
+  private final int port;
   private final @Nullable PgBouncer pooler;
   private final ProcessGroup processes = ProcessGroup.guarded();
   private final Map<String, LinkProxy> links = new HashMap<>();
@@ -53,28 +58,38 @@ final class Cluster implements AutoCloseable {
 
   /** Creates a cluster in which earlier releases use {@code join}. */
   Cluster(Path directory, Duration lease) throws IOException, InterruptedException, SQLException {
-    this(directory, lease, false);
+    this(directory, lease, false, null);
   }
 
   /**
    * Starts the servers but no instance. All data and logs go into {@code directory}.
    *
    * @param allShare whether earlier releases use {@code share}, as the current one always does
+   * @param product the server to use instead of PostgreSQL
    */
-  Cluster(Path directory, Duration lease, boolean allShare)
+  Cluster(Path directory, Duration lease, boolean allShare, MySql.@Nullable Product product)
       throws IOException, InterruptedException, SQLException {
     this.allShare = allShare;
     this.directory = directory;
     this.lease = lease;
-    postgres = Postgres.start(directory.resolve("postgres"));
-    OrderSaga.createTables(postgres.dataSource());
+    if (product == null) {
+      mysql = null;
+      postgres = Postgres.start(directory.resolve("postgres"));
+      port = postgres.port();
+    } else {
+      postgres = null;
+      mysql = MySql.start(product, directory.resolve("mysql"));
+      port = mysql.port();
+      String unused = mysql.create(DATABASE);
+    }
+    OrderSaga.createTables(sql().source());
     pooler =
-        PgBouncer.isInstalled()
+        postgres != null && PgBouncer.isInstalled()
             ? PgBouncer.start(directory, postgres.dataSource(), POOLER_SESSIONS)
             : null;
     for (String name : NAMES) {
       LinkProxy link = new LinkProxy();
-      link.target(pooler != null && name.equals(POOLED) ? pooler.port() : postgres.port());
+      link.target(pooler != null && name.equals(POOLED) ? pooler.port() : port);
       links.put(name, link);
     }
   }
@@ -112,8 +127,8 @@ final class Cluster implements AutoCloseable {
   /** Starts an instance, and waits until it responds or has exited. */
   Instance start(String name, Release release) throws IOException {
     String url =
-        "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres%s"
-            .formatted(link(name).port(), name.equals(POOLED) ? "&prepareThreshold=0" : "");
+        url(link(name).port())
+            + (pooler != null && name.equals(POOLED) ? "&prepareThreshold=0" : "");
     Command command =
         Command.java(release.classPath(), Service.class.getName(), Command.SHORT_LIVED, LOGGING)
             .with(
@@ -176,16 +191,32 @@ final class Cluster implements AutoCloseable {
   }
 
   Postgres postgres() {
-    return postgres;
+    return requireNonNull(postgres);
+  }
+
+  Optional<MySql> mysql() {
+    return Optional.ofNullable(mysql);
+  }
+
+  /** Returns the URL of a direct connection. */
+  String url() {
+    return url(port);
+  }
+
+  private String url(int through) {
+    return mysql == null
+        ? "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres".formatted(through)
+        : mysql.product().url(DATABASE, through) + "&user=" + MySql.USER;
   }
 
   Sql sql() {
-    return new Sql(postgres.dataSource());
+    return new Sql(postgres == null ? MySql.dataSource(url()) : postgres.dataSource());
   }
 
   @Override
   public void close() throws IOException {
     try (postgres;
+        mysql;
         pooler) {
       processes.close();
       links.values().forEach(LinkProxy::close);

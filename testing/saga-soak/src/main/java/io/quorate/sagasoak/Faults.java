@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /** Injects seeded faults, one at a time, between the steps of three rolling deployments. */
 final class Faults {
@@ -20,7 +21,8 @@ final class Faults {
     KILL,
     SUSPEND,
     SILENCE,
-    RESTART
+    RESTART,
+    CRASH_DATABASE
   }
 
   /** The replacement of one instance, due after a percentage of the run. */
@@ -86,7 +88,11 @@ final class Faults {
         hasJustDeployed = true;
       } else {
         if (next.isEmpty()) {
-          next.addAll(shuffled(List.of(Fault.values())));
+          next.addAll(
+              shuffled(
+                  Stream.of(Fault.values())
+                      .filter(fault -> fault != Fault.CRASH_DATABASE || cluster.mysql().isPresent())
+                      .toList()));
         }
         inject(next.remove(), shuffled(Cluster.NAMES).getFirst());
         hasJustDeployed = false;
@@ -95,7 +101,10 @@ final class Faults {
   }
 
   private void inject(Fault fault, String name) throws IOException, InterruptedException {
-    print(fault.name().toLowerCase(Locale.ROOT) + " " + name);
+    print(
+        fault == Fault.CRASH_DATABASE
+            ? "crash the database"
+            : fault.name().toLowerCase(Locale.ROOT) + " " + name);
     ChildProcess process = cluster.instance(name).process();
     long outageMillis = (long) (lease.toMillis() * random.nextDouble(1.3, 2.3));
     switch (fault) {
@@ -118,6 +127,7 @@ final class Faults {
         }
         cluster.link(name).set(LinkState.OPEN);
       }
+      case CRASH_DATABASE -> cluster.mysql().orElseThrow().crashAndRestart();
       case RESTART -> cluster.replace(name, cluster.release(name));
     }
   }

@@ -30,25 +30,34 @@ final class OrderSaga {
 
   private static final Retry RETRY = Retry.exponential(BACKOFF, BACKOFF).jitter(0).attempts(1_000);
 
-  private final Barrier barrier = Barrier.postgres();
+  private final Barrier barrier;
   private final DataSource database;
   private final String instance;
   private final String release;
 
-  OrderSaga(DataSource database, String instance, String release) {
+  OrderSaga(DataSource database, String instance, String release) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      barrier = barrier(connection);
+    }
     this.database = database;
     this.instance = instance;
     this.release = release;
   }
 
+  private static Barrier barrier(Connection connection) throws SQLException {
+    return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")
+        ? Barrier.postgres()
+        : Barrier.mysql();
+  }
+
   static void createTables(DataSource database) throws SQLException {
     try (Connection connection = database.getConnection()) {
-      Barrier.postgres().createTable(connection);
+      barrier(connection).createTable(connection);
       Sql.execute(
           connection,
-          "create table effect (seq bigserial, tx text, step text, undo boolean, instance text,"
-              + " release text)");
-      Sql.execute(connection, "create table hold ()");
+          "create table effect (seq serial, tx text, step text, is_undo boolean, instance text,"
+              + " version text)");
+      Sql.execute(connection, "create table hold (id int)");
     }
   }
 
@@ -133,7 +142,7 @@ final class OrderSaga {
         connection -> {
           Sql.execute(
               connection,
-              "insert into effect (tx, step, undo, instance, release) values (?, ?, ?, ?, ?)",
+              "insert into effect (tx, step, is_undo, instance, version) values (?, ?, ?, ?, ?)",
               id,
               step,
               isUndo,

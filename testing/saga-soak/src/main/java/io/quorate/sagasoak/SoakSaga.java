@@ -1,6 +1,7 @@
 package io.quorate.sagasoak;
 
 import io.quorate.core.internal.cli.Usage;
+import io.quorate.harness.MySql;
 import io.quorate.harness.PgBouncer;
 import io.quorate.harness.Picocli;
 import io.quorate.harness.Release;
@@ -43,6 +44,20 @@ public final class SoakSaga {
 
     @Option(names = "--measure")
     boolean measure;
+
+    @Option(names = "--database")
+    String database = "postgresql";
+
+    MySql.@Nullable Product product() {
+      return switch (database) {
+        case "postgresql" -> null;
+        case "mysql" -> MySql.Product.MYSQL;
+        case "mariadb" -> MySql.Product.MARIADB;
+        default ->
+            throw new IllegalArgumentException(
+                "--database: " + database + " (expected: postgresql, mysql or mariadb)");
+      };
+    }
   }
 
   private SoakSaga() {}
@@ -67,11 +82,17 @@ public final class SoakSaga {
       if (flags.measure && arguments.size() > 1) {
         throw new IllegalArgumentException("--measure: with other options (expected: alone)");
       }
+      if (flags.product() != null && flags.released != null) {
+        throw new IllegalArgumentException(
+            "--released: with --database " + flags.database + " (expected: postgresql)");
+      }
       earlier =
-          releases(
-              flags.released != null
-                  ? flags.released
-                  : System.getenv().getOrDefault("QUORATE_RELEASED", ""));
+          flags.product() != null
+              ? List.of()
+              : releases(
+                  flags.released != null
+                      ? flags.released
+                      : System.getenv().getOrDefault("QUORATE_RELEASED", ""));
       if (flags.released != null && earlier.isEmpty()) {
         throw new IllegalArgumentException(
             "--released: %s (expected: a folder with RELEASE/jars of a release that has SagaCoordinator.join)"
@@ -108,6 +129,10 @@ public final class SoakSaga {
 
   private static boolean soak(Path directory, Flags flags, List<Release> earlier) throws Exception {
     System.out.printf("seed %d, %d s, lease %d s%n", flags.seed, flags.seconds, LEASE.toSeconds());
+    if (flags.product() != null) {
+      return runRound(
+          directory, new Round(Release.current(), true, Duration.ofSeconds(flags.seconds)), flags);
+    }
     System.out.println(
         PgBouncer.isInstalled()
             ? "instance " + Cluster.POOLED + " uses PgBouncer in transaction mode"
@@ -129,19 +154,23 @@ public final class SoakSaga {
       System.out.printf(
           "starting with %s, using %s, for %d s%n",
           round.initial(), round.mode(), round.length().toSeconds());
-      if (!runRound(Files.createDirectory(directory.resolve(round.mode())), round, flags.seed)) {
+      if (!runRound(Files.createDirectory(directory.resolve(round.mode())), round, flags)) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean runRound(Path directory, Round round, long seed) throws Exception {
-    try (Cluster cluster = new Cluster(directory, LEASE, round.shares());
+  private static boolean runRound(Path directory, Round round, Flags flags) throws Exception {
+    long seed = flags.seed;
+    try (Cluster cluster = new Cluster(directory, LEASE, round.shares(), flags.product());
         Connection snapshot = cluster.sql().source().getConnection()) {
-      // Like a backup, this keeps VACUUM from removing any row version that the run leaves behind.
-      Sql.execute(snapshot, "begin isolation level repeatable read");
-      Sql.execute(snapshot, "select from effect");
+      if (flags.product() == null) {
+        // Like a backup, this keeps VACUUM from removing any row version that the run leaves
+        // behind.
+        Sql.execute(snapshot, "begin isolation level repeatable read");
+        Sql.execute(snapshot, "select from effect");
+      }
       cluster.startAll(round.initial());
       Faults faults = new Faults(cluster, LEASE, seed);
       if (round.upgrades()) {
@@ -168,8 +197,10 @@ public final class SoakSaga {
       } catch (TimeoutException stuck) {
         violations.add(String.valueOf(stuck.getMessage()));
       }
-      Sql.execute(
-          snapshot, "do 'begin assert not exists (select from effect), ''snapshot lost''; end'");
+      if (flags.product() == null) {
+        Sql.execute(
+            snapshot, "do 'begin assert not exists (select from effect), ''snapshot lost''; end'");
+      }
       return report(cluster, client, violations);
     }
   }
@@ -184,10 +215,10 @@ public final class SoakSaga {
     Map<String, Integer> crossings = new TreeMap<>(client.crossings());
     String takeovers =
         """
-        select 'step on ' || previous || ', next step on ' || release
-        from (select release, lag(release) over (partition by tx order by seq) as previous
+        select concat('step on ', previous, ', next step on ', version)
+        from (select version, lag(version) over (partition by tx order by seq) as previous
               from effect) steps
-        where previous <> release
+        where previous <> version
         """;
     cluster.sql().strings(takeovers).forEach(each -> crossings.merge(each, 1, Integer::sum));
     if (!crossings.isEmpty()) {
@@ -210,7 +241,7 @@ public final class SoakSaga {
         Collections.frequency(audit.logged().values(), Status.UNDONE),
         cluster
             .sql()
-            .count("(select from effect group by tx having count(distinct instance) > 1) moved"),
+            .count("(select 1 from effect group by tx having count(distinct instance) > 1) moved"),
         audit.effects().size());
     violations.stream().limit(VIOLATIONS_SHOWN).forEach(System.out::println);
     System.out.println(

@@ -17,6 +17,7 @@ class SoakSagaTest {
       textBlock =
           """
           now                | now: unexpected argument
+          --database db2     | --database: db2 (expected: postgresql, mysql or mariadb)
           --nodes 3          | --nodes: unknown option
           --seconds 0        | --seconds: 0 (expected: a whole number, 1..86400)
           --seed x           | --seed: x (expected: a whole number)

@@ -85,7 +85,8 @@ final class ConsoleTool {
     } catch (SQLException unsupported) {
       // Without the URL, which may contain a password.
       throw new IllegalArgumentException(
-          "JDBC-URL: not supported (expected: jdbc:postgresql://HOST/DATABASE or jdbc:h2:PATH)",
+          "JDBC-URL: not supported (expected: jdbc:postgresql://HOST/DATABASE, jdbc:mysql:,"
+              + " jdbc:mariadb: or jdbc:h2:PATH)",
           unsupported);
     }
     HikariDataSource pool = new HikariDataSource();

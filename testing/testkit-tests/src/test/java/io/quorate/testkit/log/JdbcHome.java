@@ -1,5 +1,6 @@
 package io.quorate.testkit.log;
 
+import static io.quorate.testsupport.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import com.zaxxer.hikari.HikariConfig;
@@ -8,6 +9,7 @@ import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.harness.MySql;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -259,6 +261,25 @@ public final class JdbcHome implements LogHome {
             throw closing;
           }
         }
+      }
+    };
+  }
+
+  /** A database on the MySQL or MariaDB that all tests share; each home has a shard of its own. */
+  public static Server mysql(MySql.Product product) {
+    return new Server() {
+      @Override
+      public DataSource dataSource(String owner) throws SQLException {
+        return MySql.dataSource(MySql.shared(product).create("log"));
+      }
+
+      /** The pool has closed its sockets, and no request is a whole transaction. */
+      @Override
+      public void terminate(String owner) throws SQLException {
+        String busy =
+            "select id from information_schema.processlist where db = 'log' and lower(info) ="
+                + " 'commit'";
+        await().until(() -> MySql.shared(product).execute(busy).isEmpty());
       }
     };
   }

@@ -3,9 +3,15 @@ package io.quorate.testkit.log;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.Barrier;
+import io.quorate.core.tx.barrier.SqlChanges;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.harness.MySql;
 import io.quorate.harness.Postgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,6 +114,33 @@ final class MigrationToolsTest {
         .isEqualTo(relations(expected));
     try (var log = JdbcTransactionLog.open(JdbcLogConfig.builder(migrated).build())) {
       assertThat(log.acquire("node-1", Duration.ofMinutes(1)).number()).isEqualTo(1);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_tool_creates_the_tables_on_mysql(Tool tool) throws Exception {
+    DataSource migrated = MySql.dataSource(MySql.shared(MySql.Product.MYSQL).newDatabase());
+    List<String> folders = List.of("log", "barrier");
+    for (int i = 0; i < folders.size(); i++) {
+      Path script = directory.resolve("V" + (i + 1) + "__mysql.sql");
+      Files.write(
+          script,
+          new ClassPathResource("META-INF/quorate/sql/" + folders.get(i) + "/mysql.sql")
+              .getContentAsByteArray());
+      migrate(tool, migrated, script);
+    }
+    try (var log = JdbcTransactionLog.open(JdbcLogConfig.builder(migrated).build())) {
+      var call =
+          new BranchRef(
+              new TxId("a"),
+              "b",
+              Phase.TRY,
+              1,
+              log.acquire("node-1", Duration.ofMinutes(1)),
+              log.now());
+      assertThat(Barrier.mysql().execute(migrated, call, SqlChanges.none()))
+          .isInstanceOf(Verdict.Ok.class);
     }
   }
 }

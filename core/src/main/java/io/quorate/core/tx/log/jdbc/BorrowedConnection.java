@@ -16,13 +16,19 @@ final class BorrowedConnection implements AutoCloseable {
   }
 
   private final Connection connection;
+  private final LogTables tables;
   private final boolean autoCommit;
   private final int isolation;
   private final int networkTimeoutMillis;
 
   private BorrowedConnection(
-      Connection connection, boolean autoCommit, int isolation, int networkTimeoutMillis) {
+      Connection connection,
+      LogTables tables,
+      boolean autoCommit,
+      int isolation,
+      int networkTimeoutMillis) {
     this.connection = connection;
+    this.tables = tables;
     this.autoCommit = autoCommit;
     this.isolation = isolation;
     this.networkTimeoutMillis = networkTimeoutMillis;
@@ -43,7 +49,9 @@ final class BorrowedConnection implements AutoCloseable {
       if (autoCommit != (use == Use.STATEMENTS)) {
         connection.setAutoCommit(use == Use.STATEMENTS);
       }
-      return new BorrowedConnection(connection, autoCommit, isolation, networkTimeoutMillis);
+      tables.enter(connection);
+      return new BorrowedConnection(
+          connection, tables, autoCommit, isolation, networkTimeoutMillis);
     } catch (SQLException | RuntimeException | Error e) {
       connection.close();
       throw e;
@@ -61,6 +69,7 @@ final class BorrowedConnection implements AutoCloseable {
       if (!connection.getAutoCommit()) {
         connection.rollback();
       }
+      tables.exit(connection);
       if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
         connection.setTransactionIsolation(isolation);
       }

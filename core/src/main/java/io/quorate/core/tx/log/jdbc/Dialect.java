@@ -15,9 +15,12 @@ interface Dialect {
     return switch (product) {
       case "PostgreSQL" -> new PostgresDialect();
       case "H2" -> H2Dialect.of(connection);
+      case "MySQL", "MariaDB" -> MySqlDialect.of(connection);
       default ->
           throw new IllegalArgumentException(
-              "dataSource: a database named \"" + product + "\" (expected: PostgreSQL or H2)");
+              "dataSource: a database named \""
+                  + product
+                  + "\" (expected: PostgreSQL, MySQL, MariaDB or H2)");
     };
   }
 
@@ -44,6 +47,48 @@ interface Dialect {
 
   /** Returns the quoted database and schema in which this connection finds a table. */
   String qualifier(Connection connection, String table) throws SQLException;
+
+  /** Throws {@link IllegalArgumentException} if the server could lose a commit. */
+  default void requireDurable(Connection connection) throws SQLException {}
+
+  /** Throws {@link IllegalArgumentException} if the server cannot receive a body of this size. */
+  default void requireStorable(byte[] body) {}
+
+  /**
+   * Returns whether an application's transaction reads from an old snapshot by default, and keeps a
+   * lock on a key that it has failed to insert.
+   */
+  default boolean defaultsToSnapshots() {
+    return false;
+  }
+
+  /** Returns the clause with which a query finds the row that has made an insert fail. */
+  default String latest() {
+    return "";
+  }
+
+  /**
+   * Returns a table that is read by an index. A locking scan of another one could wait for
+   * unrelated rows.
+   */
+  default String indexed(String table, String index) {
+    return table;
+  }
+
+  /** Returns the start of a statement that deletes rows which it finds by an index. */
+  default String deleteFrom(String table, String index) {
+    return "delete from " + table;
+  }
+
+  /** Returns the clause that locks the heads to purge. */
+  default String forPurge() {
+    return " for update";
+  }
+
+  /** Returns the tables whose rows are not deleted by deleting their head. */
+  default List<String> purgedWithHead(TableNames names) {
+    return List.of(names.log());
+  }
 
   LogTables tables(String shard, TableNames names, SessionTimeouts timeouts);
 

@@ -52,10 +52,10 @@ final class HeadQueries {
     // the other and begun again under the same id.
     ended =
         "select tx from "
-            + names.head()
+            + names.dialect().indexed(names.head(), "head_ended")
             + " where shard = ? and status = 2 and changed < ? order by changed "
             + names.dialect().limit("?")
-            + " for update";
+            + names.dialect().forPurge();
     lastSequences =
         "select (select seq from "
             + names.head()
@@ -221,7 +221,9 @@ final class HeadQueries {
       }
     }
     if (!gone.isEmpty()) {
-      delete(connection, names.log(), gone);
+      for (String table : names.dialect().purgedWithHead(names)) {
+        delete(connection, table, gone);
+      }
       delete(connection, names.head(), gone);
     }
     return gone.size();
@@ -230,7 +232,9 @@ final class HeadQueries {
   private void delete(Connection connection, String table, List<String> transactions)
       throws SQLException {
     List<Object> parameters = new ArrayList<>();
-    String sql = "delete from " + table + where(transactions.toArray(String[]::new), parameters);
+    String sql =
+        names.dialect().deleteFrom(table, "primary")
+            + where(transactions.toArray(String[]::new), parameters);
     Statements.update(connection, sql, parameters.toArray());
   }
 

@@ -38,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A transaction log that is stored in PostgreSQL or H2.
+ * A transaction log that is stored in PostgreSQL, MySQL, MariaDB or H2.
  *
  * <p><b>Group commit.</b> A single writer commits, in one database transaction, all appends that
  * were queued during the previous COMMIT. When the log is idle, an append is committed immediately;
@@ -51,10 +51,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Durability.</b> Appends with a {@code FORCED} record, epochs and leases are committed with
  * {@code synchronous_commit} set to at least {@code on} (PostgreSQL), or fsynced by a checkpoint
- * (H2). If the response to a COMMIT is lost, the log makes sure that it cannot take effect later,
- * and reads the result back. If that fails too, it throws {@link IndeterminateException}; the
- * results of subsequent reads are final. A {@code LAZY} append returns immediately if this instance
- * has written to the transaction before; otherwise it waits like a {@code FORCED} one.
+ * (H2). MySQL and MariaDB must be configured to fsync each commit. If the response to a COMMIT is
+ * lost, the log makes sure that it cannot take effect later, and reads the result back. If that
+ * fails too, it throws {@link IndeterminateException}; the results of subsequent reads are final. A
+ * {@code LAZY} append returns immediately if this instance has written to the transaction before;
+ * otherwise it waits like a {@code FORCED} one.
  *
  * <p><b>Failover.</b> The log needs synchronous replication. If it loses commits while a
  * coordinator is running, that coordinator logs an error with the IDs that it knows to be affected,
@@ -76,7 +77,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Tables.</b> The database and schema of the tables are resolved once, when the log is
  * opened.
  *
- * <p><b>Liveness.</b> On PostgreSQL, an instance that freezes or loses its network in the middle of
+ * <p><b>Liveness.</b> Except on H2, an instance that freezes or loses its network in the middle of
  * a transaction blocks the others for no longer than its lease.
  *
  * <p><b>Threads.</b> Thread-safe, as {@link TransactionLog} requires. Interrupting a caller never
@@ -117,7 +118,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     this.queries = new HeadQueries(config.shard(), names);
     this.search = new JdbcSearch(config.shard(), names, database, timeouts);
     this.clock = new LogClock(config, names, tables);
-    this.leases = new Leases(config, clock, names);
+    this.leases = new Leases(config, clock, names, tables);
     this.joinedBegin = new JoinedBegin(config.shard(), names);
     this.queue = new AppendQueue(config);
     this.writer =
@@ -127,7 +128,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
             queue,
             new WriterSession(config.shard(), names, database, tables, clock));
 
-    this.guard = new RewindGuard(config, names, database);
+    this.guard = new RewindGuard(config, names, database, tables);
     this.joinGuard = new JoinGuard(names.dialect(), database, guard.detector());
     this.exclusive =
         new ExclusiveEpochs(config.shard(), names, database, timeouts, leases, clock, queue, guard);
@@ -140,7 +141,8 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
    *
    * @throws LogUnavailableException if the database is unavailable or the tables are missing
    * @throws TableVersionException if a newer release wrote the tables; nothing was changed
-   * @throws IllegalArgumentException if the database is not supported
+   * @throws IllegalArgumentException if the database is not supported, or its settings could lose
+   *     commits
    */
   public static JdbcTransactionLog open(JdbcLogConfig config) {
     return connect(config, true);
@@ -160,6 +162,9 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     TableNames names;
     try (Connection connection = config.dataSource().getConnection()) {
       Dialect dialect = Dialect.of(connection);
+      if (requiresPrimary) {
+        dialect.requireDurable(connection);
+      }
       if (config.createTables()) {
         Schema.create(connection, dialect, config.tablePrefix());
       }
@@ -319,6 +324,9 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
       throws FencedException, SequenceConflictException, LockHeldException, LogFullException {
     requireNonNull(epoch, "epoch");
     List<LogRecord> copy = PendingAppend.requireSequence(records);
+    for (LogRecord record : copy) {
+      names.dialect().requireStorable(record.body());
+    }
     PendingAppend append = writer.append(epoch, group.memberOf(epoch), copy);
     if (append.awaited) {
       try {
@@ -362,6 +370,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private void requireJoinable(Connection transaction, LogRecord begin) throws SQLException {
     ensureOpen();
     JoinedBegin.requireJoinable(begin);
+    names.dialect().requireStorable(begin.body());
     if (transaction.getAutoCommit()) {
       throw new IllegalArgumentException(
           "callersTransaction: autocommit is on (expected: off, there is nothing to join)");
@@ -395,6 +404,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   @Override
   public void submit(LogRecord begin) throws SequenceConflictException {
     JoinedBegin.requireJoinable(begin);
+    names.dialect().requireStorable(begin.body());
     Instant now = now();
     try {
       if (!database.submit("submit", connection -> joinedBegin.tryInsert(connection, begin, now))) {
@@ -409,7 +419,8 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   @Override
   public List<LogRecord> readWithin(Connection callersTransaction, TxId tx) throws SQLException {
     joinGuard.require(callersTransaction);
-    return queries.read(callersTransaction, tx);
+    List<LogRecord> seen = queries.read(callersTransaction, tx);
+    return seen.isEmpty() && names.dialect().defaultsToSnapshots() ? read(tx) : seen;
   }
 
   @Override

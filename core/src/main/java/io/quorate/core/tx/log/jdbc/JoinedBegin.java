@@ -64,6 +64,15 @@ final class JoinedBegin {
    */
   void insert(Connection connection, LogRecord begin, long owner, Instant now)
       throws SQLException, SequenceConflictException {
+    // A failed insert would lock the head against its coordinator until the application commits.
+    if (names.dialect().defaultsToSnapshots()
+        && Statements.exists(
+            connection,
+            "select 1 from " + names.head() + " where shard = ? and tx = ?",
+            shard,
+            begin.tx().value())) {
+      throw SequenceConflictException.begun(begin.tx());
+    }
     @Nullable Instant due = begin.due();
     BigDecimal dueSeconds = Columns.seconds(due == null ? now : due);
     BigDecimal nowSeconds = Columns.seconds(now);

@@ -28,6 +28,7 @@ final class Leases {
   private final String shard;
   private final Ticker ticker;
   private final LogClock clock;
+  private final LogTables tables;
   private final String create;
   private final String read;
   private final String lock;
@@ -37,7 +38,8 @@ final class Leases {
   private final String newest;
   private volatile @Nullable Sighting sighting;
 
-  Leases(JdbcLogConfig config, LogClock clock, TableNames names) {
+  Leases(JdbcLogConfig config, LogClock clock, TableNames names, LogTables tables) {
+    this.tables = tables;
     this.shard = config.shard();
     this.ticker = config.ticker();
     this.clock = clock;
@@ -114,8 +116,14 @@ final class Leases {
       return status;
     }
     Epoch epoch = new Epoch(owner, free.newest() + 1);
+    tables.fenceAllBut(connection, epoch);
     take(connection, epoch, lease, free.databaseTime());
     return new Acquired(epoch, clock.read(connection));
+  }
+
+  /** Keeps the epoch that was just acquired for a group from writing as a single coordinator. */
+  void fenceAll(Connection connection) throws SQLException {
+    tables.fenceAllBut(connection, Epoch.NONE);
   }
 
   private Status status(Connection connection, String sql, String owner) throws SQLException {

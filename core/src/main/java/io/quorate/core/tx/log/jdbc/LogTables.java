@@ -36,6 +36,18 @@ interface LogTables {
   /** Returns idempotent work after which an unanswered commit has either happened or never will. */
   Database.Work<?> settlement(BatchPlan unanswered);
 
+  /** Sets up the session of a borrowed connection. */
+  default void enter(Connection connection) throws SQLException {}
+
+  /** Undoes {@link #enter}. */
+  default void exit(Connection connection) throws SQLException {}
+
+  /**
+   * Fences all writers but the given epoch, if any, where the caller's exclusive lock on the epoch
+   * row does not.
+   */
+  default void fenceAllBut(Connection connection, Epoch epoch) throws SQLException {}
+
   /** Durably commits one statement. */
   void update(Connection connection, String sql, String... parameters) throws SQLException;
 
@@ -44,7 +56,7 @@ interface LogTables {
     return false;
   }
 
-  /** Whether each transaction chooses READ COMMITTED itself; otherwise the session is set to it. */
+  /** Whether {@link #enter} or each transaction chooses READ COMMITTED; otherwise JDBC does. */
   default boolean setsIsolation() {
     return false;
   }

@@ -98,8 +98,8 @@ final class ReplicaGroup {
         };
     if (!database.autocommit("join", check)) {
       throw new LogUnavailableException(
-          "tables %s and %s: missing (expected: created by createTables, or by the migration META-INF/quorate/sql/log/postgresql-replicas.sql)"
-              .formatted(names.member(), names.inbox()));
+          "tables %s and %s: missing (expected: created by createTables, or by the migration META-INF/quorate/sql/log/%s)"
+              .formatted(names.member(), names.inbox(), names.dialect().script("replicas")));
     }
   }
 
@@ -121,6 +121,7 @@ final class ReplicaGroup {
       throws SQLException {
     Leases.Status status = leases.acquire(connection, founder, lease);
     if (status instanceof Leases.Acquired acquired) {
+      leases.fenceAll(connection);
       table.found(connection, acquired.epoch());
     }
     return status;

@@ -2,6 +2,7 @@ package io.quorate.core.tx.log.jdbc;
 
 import io.quorate.core.internal.tx.RewindDetector;
 import io.quorate.core.internal.tx.RewindDetector.Reading;
+import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,10 +26,12 @@ final class RewindGuard implements RewindDetector.Storage {
   private final TableNames names;
 
   private final Database database;
+  private final LogTables tables;
   private final RewindDetector detector;
   private final String select;
 
-  RewindGuard(JdbcLogConfig config, TableNames names, Database database) {
+  RewindGuard(JdbcLogConfig config, TableNames names, Database database, LogTables tables) {
+    this.tables = tables;
     this.shard = config.shard();
     this.names = names;
 
@@ -126,6 +129,7 @@ final class RewindGuard implements RewindDetector.Storage {
     if (row.holder().startsWith(Member.GROUP_PREFIX)) {
       // Any member may hold a token that was issued twice, or a state whose records are gone.
       Statements.update(connection, "delete from " + names.member() + " where shard = ?", shard);
+      tables.fenceAllBut(connection, Epoch.NONE);
       Statements.update(connection, raise, raised, row.holder(), shard);
     } else if (row.number() > highest.counter()
         || (row.number() == highest.counter() && row.holder().equals(highest.holder()))) {
@@ -136,6 +140,7 @@ final class RewindGuard implements RewindDetector.Storage {
           shard,
           row.number());
     } else {
+      tables.fenceAllBut(connection, Epoch.NONE);
       Statements.update(connection, raise, raised, "", shard);
     }
   }

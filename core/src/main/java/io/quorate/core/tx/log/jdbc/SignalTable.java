@@ -49,6 +49,7 @@ final class SignalTable implements SignalStore {
 
   @Override
   public byte[] putIfAbsent(TxId tx, String slot, byte[] body, Duration dueAfter) {
+    dialect.requireStorable(body);
     Instant due = clock.instant().plus(dueAfter);
     return database
         .submit("signal", connection -> putUnlessLocked(connection, tx, slot, body, due))
@@ -77,6 +78,7 @@ final class SignalTable implements SignalStore {
   @Override
   public byte[] putIfAbsent(Connection connection, TxId tx, String slot, byte[] body)
       throws SQLException {
+    dialect.requireStorable(body);
     return put(connection, tx, slot, body, clock.instant());
   }
 
@@ -110,7 +112,8 @@ final class SignalTable implements SignalStore {
   }
 
   private byte[] read(Connection connection, Key key) throws SQLException {
-    String sql = "select body from " + table + " where shard = ? and tx = ? and slot = ?";
+    String sql =
+        "select body from " + table + " where shard = ? and tx = ? and slot = ?" + dialect.latest();
     List<byte[]> found =
         Statements.query(connection, sql, row -> row.getBytes(1), shard, key.tx(), key.slot());
     if (found.isEmpty()) {

@@ -32,6 +32,10 @@ record TableNames(Dialect dialect, String prefix) {
     return prefix + "epoch";
   }
 
+  String fence() {
+    return prefix + "fence";
+  }
+
   String head() {
     return prefix + "head";
   }

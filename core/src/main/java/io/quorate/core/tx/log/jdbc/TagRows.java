@@ -62,12 +62,13 @@ final class TagRows {
         .formatted(names.tag(), source);
   }
 
-  /** Inserts the rows one by one, for H2. */
+  /** Inserts the rows in standard SQL. */
   void insert(Connection connection, String shard, TableNames names) throws SQLException {
+    var rows =
+        new MultiRowInsert(connection, names.tag() + " (shard, tx, tag_name, tag_value)", "");
     for (int i = 0; i < ids.size(); i++) {
-      String sql =
-          "insert into " + names.tag() + " (shard, tx, tag_name, tag_value) values (?, ?, ?, ?)";
-      Statements.update(connection, sql, shard, ids.get(i), tagNames.get(i), values.get(i));
+      rows.add(shard, ids.get(i), tagNames.get(i), values.get(i));
     }
+    rows.flush();
   }
 }

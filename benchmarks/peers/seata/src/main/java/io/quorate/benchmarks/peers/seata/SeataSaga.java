@@ -6,7 +6,9 @@ import io.quorate.benchmarks.kit.SubjectContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 import java.util.HashMap;
+import java.util.Locale;
 import org.apache.seata.saga.engine.StateMachineEngine;
 import org.apache.seata.saga.engine.impl.DefaultStateMachineConfig;
 import org.apache.seata.saga.engine.impl.ProcessCtrlStateMachineEngine;
@@ -24,21 +26,35 @@ import org.apache.seata.saga.statelang.domain.StateMachineInstance;
 public final class SeataSaga implements Subject {
   private static final String TENANT = "000001";
   private static final String TABLE_PREFIX = "seata_";
-  private static final String DIALECT = "postgresql";
+
   private static final String SCHEMA = "schema.sql";
   private static final String DEFINITION =
       "classpath:io/quorate/benchmarks/peers/seata/order-saga.json";
 
   private final ConnectionPool connections;
+  private final String dialect;
   private final StateMachineEngine engine;
 
   public SeataSaga(SubjectContext context) throws Exception {
     connections = context.connectionPool();
-    connections.execute(schema());
+    try (Connection connection = connections.borrow()) {
+      dialect = connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
+    }
+    String schema = schema().replaceAll("(?m)^--.*", "").strip();
+    if (dialect.equals("mysql")) {
+      schema =
+          schema
+              .replace("bytea", "blob")
+              .replace("timestamp(3)", "datetime(3)")
+              .replace("now()", "now(3)");
+    }
+    for (String statement : schema.split("(?<=;)\\s+", -1)) {
+      connections.execute(statement);
+    }
     engine = engine(connections);
   }
 
-  private static StateMachineEngine engine(ConnectionPool connections) throws Exception {
+  private StateMachineEngine engine(ConnectionPool connections) throws Exception {
     DefaultStateMachineConfig config = new DefaultStateMachineConfig();
     config.setStateLogStore(stateLog(connections));
     config.setStateLangStore(definitions(connections));
@@ -52,20 +68,20 @@ public final class SeataSaga implements Subject {
     return engine;
   }
 
-  private static DbAndReportTcStateLogStore stateLog(ConnectionPool connections) {
+  private DbAndReportTcStateLogStore stateLog(ConnectionPool connections) {
     DbAndReportTcStateLogStore log = new DbAndReportTcStateLogStore();
     log.setDataSource(connections.dataSource());
-    log.setDbType(DIALECT);
+    log.setDbType(dialect);
     log.setTablePrefix(TABLE_PREFIX);
     log.setDefaultTenantId(TENANT);
     log.setSeqGenerator(new UUIDSeqGenerator());
     return log;
   }
 
-  private static DbStateLangStore definitions(ConnectionPool connections) {
+  private DbStateLangStore definitions(ConnectionPool connections) {
     DbStateLangStore definitions = new DbStateLangStore();
     definitions.setDataSource(connections.dataSource());
-    definitions.setDbType(DIALECT);
+    definitions.setDbType(dialect);
     definitions.setTablePrefix(TABLE_PREFIX);
     return definitions;
   }

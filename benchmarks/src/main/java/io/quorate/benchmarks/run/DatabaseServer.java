@@ -1,0 +1,13 @@
+package io.quorate.benchmarks.run;
+
+import io.quorate.benchmarks.kit.Database;
+import java.sql.SQLException;
+
+/** The server in which each trial gets its databases. */
+public interface DatabaseServer {
+  /** Makes an empty database. */
+  Database create(String name) throws SQLException;
+
+  /** Removes a database. */
+  void drop(String name) throws SQLException;
+}

@@ -1,0 +1,220 @@
+package io.quorate.core.tx.log.jdbc;
+
+import java.util.stream.Collectors;
+import io.quorate.core.internal.tx.MySqlServer;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * MySQL 8.0.30 and MariaDB 10.6 or later, with either driver.
+ *
+ * @param packetBytes the server's {@code max_allowed_packet}
+ */
+record MySqlDialect(boolean isMariaDb, long packetBytes) implements Dialect {
+  static final String NOW = "timestampdiff(microsecond, '1970-01-01', utc_timestamp(6)) * 0.000001";
+
+  /** Leaves room for the rest of a statement. */
+  private static final int PACKET_RESERVE = 256 << 10;
+
+  static Dialect of(Connection connection) throws SQLException {
+    MySqlServer.requireVersion(connection, "8.0.30", "10.6.0");
+    require(connection, "character_set_connection", "utf8mb4");
+    return new MySqlDialect(
+        MySqlServer.isMariaDb(connection),
+        Long.parseLong(setting(connection, "max_allowed_packet")));
+  }
+
+  private static String setting(Connection connection, String name) throws SQLException {
+    return Statements.query(connection, "select @@" + name, row -> row.getString(1)).getFirst();
+  }
+
+  private static void require(Connection connection, String name, String... allowed)
+      throws SQLException {
+    String value = setting(connection, name);
+    if (!List.of(allowed).contains(value)) {
+      throw new IllegalArgumentException(
+          "%s: %s (expected for the transaction log: %s)"
+              .formatted(name, value, String.join(" or ", allowed)));
+    }
+  }
+
+  /** A session cannot choose its durability, and statement logging fails at READ COMMITTED. */
+  @Override
+  public void requireDurable(Connection connection) throws SQLException {
+    require(
+        connection,
+        "innodb_flush_log_at_trx_commit",
+        isMariaDb ? new String[] {"1", "3"} : new String[] {"1"});
+    if (setting(connection, "log_bin").equals("1")) {
+      require(connection, "sync_binlog", "1");
+      require(connection, "binlog_format", "ROW", "MIXED");
+    }
+  }
+
+  /**
+   * A driver may send each byte as two, and the server drops a connection that exceeds its limit.
+   */
+  @Override
+  public void requireStorable(byte[] body) {
+    long bytesMax = (packetBytes - PACKET_RESERVE) / 2;
+    if (body.length > bytesMax) {
+      throw new IllegalArgumentException(
+          "body: %d bytes (expected: <= %d, or a larger max_allowed_packet)"
+              .formatted(body.length, bytesMax));
+    }
+  }
+
+  @Override
+  public String schema() {
+    return "mysql.sql";
+  }
+
+  @Override
+  public List<String> features() {
+    return List.of();
+  }
+
+  @Override
+  public String script(String feature) {
+    return schema();
+  }
+
+  @Override
+  public String qualifier(Connection connection, String table) throws SQLException {
+    String database =
+        Statements.query(
+                connection, "select database(), count(*) from " + table, row -> row.getString(1))
+            .getFirst();
+    return '`' + database.replace("`", "``") + '`';
+  }
+
+  @Override
+  public LogTables tables(String shard, TableNames names, SessionTimeouts timeouts) {
+    return new MySqlTables(shard, names, new MySqlSession(this, timeouts));
+  }
+
+  @Override
+  public Optional<ReplicaTables> replicas(String shard, TableNames names) {
+    return Optional.of(new MySqlReplicas(shard, names));
+  }
+
+  @Override
+  public String now() {
+    return "select " + NOW;
+  }
+
+  @Override
+  public String location() {
+    return "select " + server() + ", coalesce(database(), '')";
+  }
+
+  @Override
+  public String server() {
+    return "concat(@@hostname, ':', @@port, '/', "
+        + (isMariaDb ? "@@server_id" : "@@server_uuid")
+        + ")";
+  }
+
+  @Override
+  public String identity(Connection connection, String shard, TableNames names)
+      throws SQLException {
+    Statements.update(
+        connection,
+        "insert ignore into " + names.identity() + " (shard, id) values (?, ?)",
+        shard,
+        UUID.randomUUID().toString());
+    return Statements.query(
+            connection,
+            "select id from " + names.identity() + " where shard = ?",
+            row -> row.getString(1),
+            shard)
+        .getFirst();
+  }
+
+  @Override
+  public boolean defaultsToSnapshots() {
+    return true;
+  }
+
+  @Override
+  public String latest() {
+    return " lock in share mode";
+  }
+
+  @Override
+  public String indexed(String table, String index) {
+    return table + " force index (" + index + ")";
+  }
+
+  @Override
+  public String deleteFrom(String table, String index) {
+    return "delete " + table + " from " + indexed(table, index);
+  }
+
+  @Override
+  public String forPurge() {
+    return " for update skip locked";
+  }
+
+  @Override
+  public List<String> purgedWithHead(TableNames names) {
+    return List.of(names.log(), names.tag(), names.signal());
+  }
+
+  @Override
+  public String insertIfAbsent(String insert, String key) {
+    return "insert ignore" + insert.substring("insert".length());
+  }
+
+  @Override
+  public String limit(Object rows) {
+    return "limit " + rows;
+  }
+
+  @Override
+  public String oneOf(String column, Object[] values, List<Object> parameters) {
+    Collections.addAll(parameters, values);
+    return values.length == 0 ? "false" : column + " in (?" + ",?".repeat(values.length - 1) + ")";
+  }
+
+  @Override
+  public String numbered(String alias, String column, List<String> ids, List<Object> parameters) {
+    parameters.add(
+        ids.stream()
+            .map(id -> '"' + id.replace("\\", "\\\\").replace("\"", "\\\"") + '"')
+            .collect(Collectors.joining(",", "[", "]")));
+    return "json_table(?, '$[*]' columns (n for ordinality, %s varchar(128) character set ascii collate ascii_bin path '$')) %s"
+        .formatted(column, alias);
+  }
+
+  String statementTimeout() {
+    return isMariaDb ? "max_statement_time" : "max_execution_time";
+  }
+
+  /** {@link MySqlSession} restores the setting. */
+  @Override
+  public void beginSearch(Connection connection, long timeoutMillis) throws SQLException {
+    Statements.update(
+        connection,
+        "set session "
+            + statementTimeout()
+            + " = "
+            + BigDecimal.valueOf(timeoutMillis, isMariaDb ? 3 : 0));
+  }
+
+  @Override
+  public String bodyEnds(int firstBytes, int lastBytes) {
+    return "concat(substr(body, 1, %1$s), substr(body, greatest(%1$s, length(body) - %2$s) + 1))"
+        .formatted(firstBytes, lastBytes);
+  }
+
+  @Override
+  public String definition(int bytes) {
+    return "definition";
+  }
+}
