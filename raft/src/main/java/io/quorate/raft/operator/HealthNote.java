@@ -8,14 +8,18 @@ import io.quorate.raft.NodeHealth;
 /**
  * The part of a node's {@link NodeHealth} that accompanies its report, in the text of the reply.
  */
-record HealthNote(String identity, boolean isBehind, long stallMillis) {
+record HealthNote(String identity, boolean hasForeignPeers, boolean isBehind, long stallMillis) {
   /** The note of a node that runs an earlier release. */
-  static final HealthNote NONE = new HealthNote("", false, 0);
+  static final HealthNote NONE = new HealthNote("", false, false, 0);
 
   private static final Codec<HealthNote> JSON = Codec.json(HealthNote.class);
 
   static HealthNote of(NodeHealth health) {
-    return new HealthNote(health.identity(), health.isBehind(), health.stall().toMillis());
+    return new HealthNote(
+        health.identity(),
+        !health.foreignPeers().isEmpty(),
+        health.isBehind(),
+        health.stall().toMillis());
   }
 
   static HealthNote parse(String text) {
@@ -27,6 +31,8 @@ record HealthNote(String identity, boolean isBehind, long stallMillis) {
   }
 
   boolean isForeignTo(HealthNote other) {
-    return !identity.isEmpty() && !other.identity.isEmpty() && !identity.equals(other.identity);
+    return (!identity.isEmpty() || hasForeignPeers)
+        && !other.identity.isEmpty()
+        && !identity.equals(other.identity);
   }
 }

@@ -1,3 +1,5 @@
+-- liquibase formatted sql
+-- changeset quorate:barrier-1
 -- The barrier on MySQL: one row per branch of a transaction.
 --   state       1 tried, 2 confirmed, 3 cancelled, 4 cancelled before it was tried,
 --               5 refused by the work of its try. No code ever changes its meaning; a row whose

@@ -1,3 +1,5 @@
+-- liquibase formatted sql
+-- changeset quorate:log-1
 -- The transaction log on MySQL and MariaDB, with all of its features.
 -- The columns mean the same as in postgresql.sql. Text that users choose is binary, because
 -- collations ignore trailing spaces. No foreign key refers to a head: an application's
