@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.core.internal.tx.Membership;
+import io.quorate.core.internal.tx.SignalStore;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.FencedException;
@@ -172,16 +173,26 @@ abstract class InnoDbLogTests {
   }
 
   @Test
-  void an_old_snapshot_finds_a_later_start_and_signal() throws Exception {
+  void an_old_snapshot_finds_a_later_start_and_signal_and_blocks_neither() throws Exception {
+    pool.setConnectionInitSql(
+        "set sql_safe_updates = 1 /*M!101108 , innodb_snapshot_isolation = on */");
     try (var log = openOn(pool);
         Connection application = local()) {
       assertThat(log.readWithin(application, ID)).isEmpty();
       log.submit(due(begin(ID), log.now()));
-      log.signals().putIfAbsent(ID, "slot", new byte[] {1}, LEASE);
+      log.signals().putIfAbsent(ID, "slot", new byte[] {1}, Duration.ZERO);
 
       assertThat(log.readWithin(application, ID)).hasSize(1);
       assertThat(log.signals().putIfAbsent(application, ID, "slot", new byte[] {2}))
           .containsExactly(1);
+      assertThatThrownBy(() -> log.append(application, due(begin(ID), log.now())))
+          .isInstanceOf(SequenceConflictException.class);
+
+      log.append(log.acquire("node", LEASE), List.of(step(ID, 1)));
+      log.signals().putIfAbsent(ID, "other", new byte[] {3}, Duration.ZERO);
+      assertThat(log.signals().takeDue(10, LEASE))
+          .extracting(SignalStore.Entry::slot)
+          .containsExactly("other");
     }
   }
 

@@ -62,14 +62,22 @@ interface Dialect {
     return false;
   }
 
-  /** Returns the clause with which a query finds the row that has made an insert fail. */
-  default String latest() {
-    return "";
+  /** Returns a query that also finds the row that has made an insert fail. */
+  default String latest(String query) {
+    return query;
   }
 
   /**
-   * Returns a table that is read by an index. A locking scan of another one could wait for
-   * unrelated rows.
+   * Returns whether an application's failed insert may hold the row of a query, so that an update
+   * would wait.
+   */
+  default boolean isLocked(Connection connection, String query, Object... parameters)
+      throws SQLException {
+    return false;
+  }
+
+  /**
+   * Returns a table that is read by an index. Another plan could scan, or wait for, unrelated rows.
    */
   default String indexed(String table, String index) {
     return table;
@@ -160,6 +168,13 @@ interface Dialect {
 
   /** Sets up the current transaction for the statements of a search. */
   default void beginSearch(Connection connection, long timeoutMillis) throws SQLException {}
+
+  /**
+   * Returns the ordering that reads an index whose first columns are constant. H2 needs those too.
+   */
+  default String indexOrder(String constants, String column) {
+    return constants + ", " + column;
+  }
 
   /** Returns the column {@code tx} as the index of the tags orders it. */
   default String taggedId() {

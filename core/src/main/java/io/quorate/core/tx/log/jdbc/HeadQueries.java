@@ -172,7 +172,13 @@ final class HeadQueries {
         "select "
             + HeadRows.COLUMNS
             + " from "
-            + names.head()
+            + names
+                .dialect()
+                .indexed(
+                    names.head(),
+                    statuses.size() > 1 && statuses.contains(TxHead.Status.ENDED)
+                        ? "primary"
+                        : "head_status")
             + " where shard = ? and tx > ? and status in ("
             + codes
             + ") order by tx "

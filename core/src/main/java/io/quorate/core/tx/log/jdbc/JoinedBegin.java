@@ -5,11 +5,10 @@ import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.math.BigDecimal;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /** Writes a BEGIN into a transaction of the application. */
 final class JoinedBegin {
@@ -64,46 +63,45 @@ final class JoinedBegin {
    */
   void insert(Connection connection, LogRecord begin, long owner, Instant now)
       throws SQLException, SequenceConflictException {
-    // A failed insert would lock the head against its coordinator until the application commits.
-    if (names.dialect().defaultsToSnapshots()
-        && Statements.exists(
-            connection,
-            "select 1 from " + names.head() + " where shard = ? and tx = ?",
-            shard,
-            begin.tx().value())) {
-      throw SequenceConflictException.begun(begin.tx());
-    }
-    @Nullable Instant due = begin.due();
-    BigDecimal dueSeconds = Columns.seconds(due == null ? now : due);
-    BigDecimal nowSeconds = Columns.seconds(now);
-    try (PreparedStatement insert = connection.prepareStatement(insertHead)) {
-      insert.setString(1, shard);
-      insert.setString(2, begin.tx().value());
-      insert.setBigDecimal(3, dueSeconds);
-      insert.setLong(4, owner);
-      insert.setLong(5, owner);
-      insert.setBigDecimal(6, nowSeconds);
-      insert.setBigDecimal(7, nowSeconds);
-      if (insert.executeUpdate() == 0) {
-        throw SequenceConflictException.begun(begin.tx());
-      }
-    } catch (SQLException failure) {
-      if (SqlFailures.of(failure) == SqlFailures.DUPLICATE) {
-        throw SequenceConflictException.begun(begin.tx());
-      }
-      throw failure;
-    }
-
-    List<Object> values =
+    BigDecimal due = Columns.seconds(Objects.requireNonNullElse(begin.due(), now));
+    BigDecimal started = Columns.seconds(now);
+    String tx = begin.tx().value();
+    List<Object> head = List.of(shard, tx, due, owner, owner, started, started);
+    List<Object> record =
         List.of(
             shard,
-            begin.tx().value(),
+            tx,
             Columns.code(LogRecord.Kind.BEGIN),
             begin.force() == LogRecord.Force.FORCED,
-            dueSeconds,
+            due,
             owner,
             begin.body());
-    names.dialect().insertBegin(connection, insertRecord, values, TagRows.of(begin), shard, names);
+    Dialect dialect = names.dialect();
+    if (dialect.defaultsToSnapshots()) {
+      // A duplicate stays locked until the application commits. Unlike its head, the first record
+      // never changes.
+      insertNew(connection, begin, dialect.insertIfAbsent(insertRecord, "shard, tx, seq"), record);
+      insertNew(connection, begin, insertHead, head);
+      TagRows.of(begin).insert(connection, shard, names);
+    } else {
+      insertNew(connection, begin, insertHead, head);
+      dialect.insertBegin(connection, insertRecord, record, TagRows.of(begin), shard, names);
+    }
+  }
+
+  private static void insertNew(
+      Connection connection, LogRecord begin, String sql, List<Object> values)
+      throws SQLException, SequenceConflictException {
+    try {
+      if (Statements.update(connection, sql, values.toArray()) > 0) {
+        return;
+      }
+    } catch (SQLException failure) {
+      if (SqlFailures.of(failure) != SqlFailures.DUPLICATE) {
+        throw failure;
+      }
+    }
+    throw SequenceConflictException.begun(begin.tx());
   }
 
   /** As {@link #insert}; false where the id is in use. */

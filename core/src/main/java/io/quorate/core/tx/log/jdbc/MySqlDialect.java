@@ -1,6 +1,5 @@
 package io.quorate.core.tx.log.jdbc;
 
-import java.util.stream.Collectors;
 import io.quorate.core.internal.tx.MySqlServer;
 import java.math.BigDecimal;
 import java.sql.Connection;
@@ -9,13 +8,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * MySQL 8.0.30 and MariaDB 10.6 or later, with either driver.
  *
  * @param packetBytes the server's {@code max_allowed_packet}
+ * @param checksSnapshots whether the server can roll back a transaction for locking a row that is
+ *     newer than its snapshot
  */
-record MySqlDialect(boolean isMariaDb, long packetBytes) implements Dialect {
+record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSnapshots)
+    implements Dialect {
   static final String NOW = "timestampdiff(microsecond, '1970-01-01', utc_timestamp(6)) * 0.000001";
 
   /** Leaves room for the rest of a statement. */
@@ -26,7 +29,8 @@ record MySqlDialect(boolean isMariaDb, long packetBytes) implements Dialect {
     require(connection, "character_set_connection", "utf8mb4");
     return new MySqlDialect(
         MySqlServer.isMariaDb(connection),
-        Long.parseLong(setting(connection, "max_allowed_packet")));
+        Long.parseLong(setting(connection, "max_allowed_packet")),
+        Statements.exists(connection, "show variables like 'innodb_snapshot_isolation'"));
   }
 
   private static String setting(Connection connection, String name) throws SQLException {
@@ -142,8 +146,20 @@ record MySqlDialect(boolean isMariaDb, long packetBytes) implements Dialect {
   }
 
   @Override
-  public String latest() {
-    return " lock in share mode";
+  public String latest(String query) {
+    return pastSnapshot(query + " lock in share mode");
+  }
+
+  private String pastSnapshot(String sql) {
+    return checksSnapshots
+        ? "/*M! set statement innodb_snapshot_isolation = off for */ " + sql
+        : sql;
+  }
+
+  @Override
+  public boolean isLocked(Connection connection, String query, Object... parameters)
+      throws SQLException {
+    return !Statements.exists(connection, query + " for update skip locked", parameters);
   }
 
   @Override
@@ -168,7 +184,7 @@ record MySqlDialect(boolean isMariaDb, long packetBytes) implements Dialect {
 
   @Override
   public String insertIfAbsent(String insert, String key) {
-    return "insert ignore" + insert.substring("insert".length());
+    return pastSnapshot("insert ignore" + insert.substring("insert".length()));
   }
 
   @Override
@@ -188,7 +204,7 @@ record MySqlDialect(boolean isMariaDb, long packetBytes) implements Dialect {
         ids.stream()
             .map(id -> '"' + id.replace("\\", "\\\\").replace("\"", "\\\"") + '"')
             .collect(Collectors.joining(",", "[", "]")));
-    return "json_table(?, '$[*]' columns (n for ordinality, %s varchar(128) character set ascii collate ascii_bin path '$')) %s"
+    return "json_table(convert(? using utf8mb4), '$[*]' columns (n for ordinality, %s varchar(128) character set ascii collate ascii_bin path '$')) %s"
         .formatted(column, alias);
   }
 
@@ -216,5 +232,10 @@ record MySqlDialect(boolean isMariaDb, long packetBytes) implements Dialect {
   @Override
   public String definition(int bytes) {
     return "definition";
+  }
+
+  @Override
+  public String indexOrder(String constants, String column) {
+    return column;
   }
 }

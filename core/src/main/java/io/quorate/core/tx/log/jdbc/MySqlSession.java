@@ -30,6 +30,7 @@ final class MySqlSession {
     settings.put("net_read_timeout", SILENCE);
     settings.put("net_write_timeout", SILENCE);
     settings.put("innodb_lock_wait_timeout", "1");
+    settings.put("sql_safe_updates", "0");
     settings.put(dialect.statementTimeout(), "0");
     if (dialect.isMariaDb()) {
       // A long list would become a join, which may scan and lock other rows.

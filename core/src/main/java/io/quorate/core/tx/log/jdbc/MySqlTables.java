@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Commits a batch on MySQL as an interactive transaction: one locking read, the heads, the records,
+ * Commits a batch on MySQL as an interactive transaction: one locking read, the records, the heads,
  * and COMMIT. Every decision rests on a locked row or a unique key, and none on an update count.
  *
  * <p>InnoDB has no lock that admits a renewal but not a takeover, so a batch locks its writer's row
@@ -180,7 +180,7 @@ final class MySqlTables implements LogTables {
 
   @Override
   public boolean commit(Connection connection, BatchPlan plan) throws SQLException {
-    writeHeads(connection, plan);
+
     var records =
         new MultiRowInsert(
             connection,
@@ -200,6 +200,8 @@ final class MySqlTables implements LogTables {
           record.body());
     }
     records.flush();
+    writeHeads(connection, plan); // In the same order as an application, to avoid deadlocks.
+
     TagRows.of(plan).insert(connection, shard, names);
     writeLocks(connection, plan);
     try {

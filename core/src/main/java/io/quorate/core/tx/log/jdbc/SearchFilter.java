@@ -32,7 +32,10 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
     }
     if (filters.isEmpty() && !criteria.isByAge()) {
       filters.add(
-          new SearchFilter(List.of(range(names.head(), "true", "shard", "tx")), "true", List.of()));
+          new SearchFilter(
+              List.of(range(names.dialect(), names.head(), "primary", "true", "shard", "tx")),
+              "true",
+              List.of()));
     }
     return filters;
   }
@@ -41,7 +44,13 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
     String id = names.dialect().taggedId();
     return new SearchFilter(
         List.of(
-            range(names.tag(), "tag_value = ? and tag_name = ?", "shard, tag_name, tag_value", id)),
+            range(
+                names.dialect(),
+                names.tag(),
+                "tag_value",
+                "tag_value = ? and tag_name = ?",
+                "shard, tag_name, tag_value",
+                id)),
         probe(names.tag(), "tag_value = ?", "tag_name = ?"),
         List.of(value, name));
   }
@@ -50,7 +59,15 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
     List<Integer> codes = statuses.stream().map(Columns::code).sorted().toList();
     return new SearchFilter(
         codes.stream()
-            .map(code -> range(names.head(), "status = " + code, "shard, status", "tx"))
+            .map(
+                code ->
+                    range(
+                        names.dialect(),
+                        names.head(),
+                        "head_status",
+                        "status = " + code,
+                        "shard, status",
+                        "tx"))
             .toList(),
         probe(
             names.head(),
@@ -65,7 +82,9 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
     return new SearchFilter(
         List.of(
             range(
+                names.dialect(),
                 names.log(),
+                "log_definition",
                 "kind = 0 and " + names.dialect().definition(prefix.length) + " = ?",
                 "shard",
                 "tx")),
@@ -73,10 +92,10 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
         List.of(prefix));
   }
 
-  /** H2 reads an index in order only if the constant columns are part of the ordering too. */
-  private static String range(String table, String condition, String constants, String id) {
-    return "select tx from %1$s where %2$s and shard = ? and %4$s > ? order by %3$s, %4$s"
-        .formatted(table, condition, constants, id);
+  private static String range(
+      Dialect dialect, String table, String index, String condition, String constants, String id) {
+    return "select tx from %1$s where %2$s and shard = ? and %4$s > ? order by %3$s"
+        .formatted(dialect.indexed(table, index), condition, dialect.indexOrder(constants, id), id);
   }
 
   private static String probe(String table, String test, String key) {

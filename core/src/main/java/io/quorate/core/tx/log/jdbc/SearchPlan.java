@@ -133,8 +133,9 @@ final class SearchPlan {
       @Nullable Block block, int window, @Nullable Position after, int limit) throws SQLException {
     List<Object> parameters = new ArrayList<>();
     SearchFilter applied = null;
-    String source = names.head() + " c where shard = ? and started >= 0";
-    String order = "shard, started, tx";
+    String source =
+        dialect.indexed(names.head() + " c", "head_started") + " where shard = ? and started >= 0";
+    String order = dialect.indexOrder("shard", "started, tx");
     parameters.add(shard);
     if (block != null) {
       applied = block.filter();

@@ -113,7 +113,7 @@ final class SignalTable implements SignalStore {
 
   private byte[] read(Connection connection, Key key) throws SQLException {
     String sql =
-        "select body from " + table + " where shard = ? and tx = ? and slot = ?" + dialect.latest();
+        dialect.latest("select body from " + table + " where shard = ? and tx = ? and slot = ?");
     List<byte[]> found =
         Statements.query(connection, sql, row -> row.getBytes(1), shard, key.tx(), key.slot());
     if (found.isEmpty()) {
@@ -165,8 +165,9 @@ final class SignalTable implements SignalStore {
         connection -> {
           List<Entry> taken = new ArrayList<>();
           for (Key key : due) {
-            if (Statements.update(connection, take, retryAt, shard, key.tx(), key.slot(), now)
-                == 1) {
+            if (!isLocked(connection, key)
+                && Statements.update(connection, take, retryAt, shard, key.tx(), key.slot(), now)
+                    == 1) {
               taken.add(new Entry(new TxId(key.tx()), key.slot(), read(connection, key)));
             }
           }
@@ -177,6 +178,20 @@ final class SignalTable implements SignalStore {
   @Override
   public void markDelivered(TxId tx, String slot) {
     String sql = "update " + table + " set pending = false where shard = ? and tx = ? and slot = ?";
-    database.submit("signal", on -> Statements.update(on, sql, shard, tx.value(), slot));
+    database.submit(
+        "signal",
+        on ->
+            !isLocked(on, new Key(tx.value(), slot))
+                && Statements.update(on, sql, shard, tx.value(), slot) > 0);
+  }
+
+  /** A locked signal stays pending, and is taken later. */
+  private boolean isLocked(Connection connection, Key key) throws SQLException {
+    return dialect.isLocked(
+        connection,
+        "select 1 from " + table + " where shard = ? and tx = ? and slot = ?",
+        shard,
+        key.tx(),
+        key.slot());
   }
 }
