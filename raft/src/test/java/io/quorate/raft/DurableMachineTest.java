@@ -253,7 +253,7 @@ class DurableMachineTest {
   @Test
   void flipped_bits_in_checkpoint_and_identity_are_tolerated() throws IOException {
     countToThree(start(1, "a", Membership.of(1), Map.of()));
-    servers.remove(1L).close();
+    requireNonNull(servers.remove(1L)).close();
     flipBit(directory.resolve("a/snapshots-0/checkpoint"), 9);
     flipBit(directory.resolve("a/snapshots-0/identity"), 9);
 

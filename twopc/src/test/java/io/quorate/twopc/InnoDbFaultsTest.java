@@ -2,6 +2,7 @@ package io.quorate.twopc;
 
 import static io.quorate.testsupport.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,6 +36,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +56,7 @@ final class InnoDbFaultsTest {
   private static final String PAY = "update account set cents = cents + 10 where id = 1";
   private final MySql server;
   private final AtomicLong nanos = new AtomicLong();
-  private final AtomicReference<Callable<?>> beforeCommit = new AtomicReference<>();
+  private final AtomicReference<@Nullable Callable<?>> beforeCommit = new AtomicReference<>();
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final String urlA;
   private final String urlB;
@@ -66,6 +68,8 @@ final class InnoDbFaultsTest {
     server = MySql.shared(product);
     urlA = server.newDatabase();
     urlB = server.newDatabase();
+    a = participant("a", urlA);
+    b = participant("b", urlB);
     for (String url : List.of(urlA, urlB)) {
       Sql.execute(
           MySql.dataSource(url),
@@ -82,15 +86,19 @@ final class InnoDbFaultsTest {
   }
 
   private TwoPhaseCoordinator open(String optionsOfB) throws Exception {
-    a = Participant.xa("a", (XADataSource) MySql.dataSource(urlA));
-    b =
-        Participant.xa(
-            "b", (XADataSource) tap(XADataSource.class, MySql.dataSource(urlB + optionsOfB)));
+    a = participant("a", urlA);
+    b = participant("b", urlB + optionsOfB);
     var log = FileTransactionLog.open(directory.resolve("log" + opened.size()));
     opened.push(log);
     var coordinator = TwoPhaseCoordinator.open(log, Banks.CONFIG, nanos::get, a, b);
     opened.push(coordinator);
     return coordinator;
+  }
+
+  private Participant participant(String name, String url) {
+    Object source = MySql.dataSource(url);
+    return Participant.xa(
+        name, (XADataSource) (name.equals("b") ? tap(XADataSource.class, source) : source));
   }
 
   /** Runs {@link #beforeCommit} once, before the driver commits. */
@@ -151,7 +159,7 @@ final class InnoDbFaultsTest {
   @Test
   void a_branch_that_vanishes_before_the_first_commit_is_a_hazard() throws Exception {
     TwoPhaseTransaction tx = payBoth(open(""));
-    Connection session = tx.all()[1].branch().enlistedConnection().connection();
+    Connection session = requireNonNull(tx.all()[1].branch().enlistedConnection()).connection();
     beforeCommit.set(
         () -> {
           Sql.execute(session, "xa rollback '%s', 'b', %s".formatted(tx.id(), BranchId.XA_FORMAT));

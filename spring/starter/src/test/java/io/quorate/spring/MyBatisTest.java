@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.Outcome;
@@ -62,7 +63,7 @@ class MyBatisTest {
     Accounts accounts(DataSource dataSource) throws Exception {
       var factory = new SqlSessionFactoryBean();
       factory.setDataSource(dataSource);
-      var session = new SqlSessionTemplate(factory.getObject());
+      var session = new SqlSessionTemplate(requireNonNull(factory.getObject()));
       session.getConfiguration().addMapper(Accounts.class);
       return session.getMapper(Accounts.class);
     }
