@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -217,6 +218,9 @@ class ForwardingTest {
     site.b.script = (request, wire) -> wire.send("HTTP/1.1 200 OK|Content-Length: 9||b").close();
     Callable<Boolean> isServedByA =
         () -> site.connect().send(Site.head("GET /", "Connection: close")).rest().endsWith("a");
-    await().until(() -> isServedByA.call() && isServedByA.call());
+    await()
+        .until(
+            () -> List.of(isServedByA.call(), isServedByA.call()),
+            twoInARow -> !twoInARow.contains(false));
   }
 }

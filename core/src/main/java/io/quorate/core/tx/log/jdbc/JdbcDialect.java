@@ -1,6 +1,5 @@
 package io.quorate.core.tx.log.jdbc;
 
-
 /**
  * Two of the databases that a {@link JdbcTransactionLog} runs on.
  *
