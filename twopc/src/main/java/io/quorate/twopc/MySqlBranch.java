@@ -12,7 +12,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
-/** What the connection of an XA branch needs on MySQL and MariaDB, beyond the XA calls. */
+/** Handles settings, savepoints and write detection for an XA branch on MySQL or MariaDB. */
 final class MySqlBranch {
   /** A savepoint that is set in SQL, because the drivers refuse their own in a branch. */
   private record SqlSavepoint(int id, String name) implements Savepoint {

@@ -11,6 +11,7 @@ import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.JoinableLog;
+import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.TxEvent;
 import io.quorate.core.tx.runtime.CoordinatorState;
@@ -69,7 +70,12 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     this.ticker = ticker;
     this.sessions = new Sessions(runtime, log, config, branches);
     if (runtime.active().isPresent()) {
-      Sessions.Session unused = sessions.current(); // Rejects a reused epoch now.
+      try {
+        Sessions.Session unused = sessions.current(); // Rejects a reused epoch now.
+      } catch (LogUnavailableException noIdentity) {
+        runtime.close(); // It would keep renewing its lease.
+        throw noIdentity;
+      }
     }
     this.sweep = new InDoubtRecovery(runtime, branches, sessions, ticker);
     this.loops =

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Charges one gRPC call to the {@link BufferBudget}. Confined to the call's event loop. Its methods
- * throw {@code UNAVAILABLE} if the budget has no room.
+ * throw {@code UNAVAILABLE} if the budget is exhausted.
  *
  * <p>A service can always send a whole window ahead, and a message is forwarded only when it is
  * complete, so back-pressure cannot make either smaller. A call therefore reserves both while its

@@ -68,7 +68,7 @@ final class ModelVault implements SnapshotVault {
   @Override
   public void checkpoint(SnapshotMark mark, long keptIndex) throws IOException {
     if (hasNoRoom.getAsBoolean()) {
-      throw new IOException("no room for a checkpoint");
+      throw new IOException("no space for a checkpoint");
     }
   }
 

@@ -28,7 +28,7 @@ interface ReplicaTables {
   record Claimed(TxId tx, long token, long previousOwner, boolean wasClaimedBefore) {}
 
   /**
-   * What a poll looks for: up to {@code limit} due transactions, without these IDs and encoded
+   * The filter of a poll: up to {@code limit} due transactions, without these IDs and encoded
    * definitions.
    */
   record Wanted(Member member, String[] skipped, byte[][] unknown, BigDecimal now, int limit) {}
