@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,13 @@ final class FactCodec {
    * Releases without namespaces would use the wrong keys, so a new tag makes them skip the saga.
    */
   private static final int BEGAN_IN_NAMESPACE = 20;
+
+  /**
+   * The time of a record is stored like a trace, which earlier releases ignore after the first
+   * record.
+   */
+  private static final Resolution TIME =
+      new Resolution(TRACE_BRANCH, Resolution.Action.UNDO, "#", "#time");
 
   private FactCodec() {}
 
@@ -86,6 +94,13 @@ final class FactCodec {
 
   static byte[] encode(byte[] prefix, List<SagaFact> facts) {
     return encode(prefix, facts, null);
+  }
+
+  /** Encodes a later record, together with its time, which {@link #decode} skips. */
+  static byte[] encodeAt(Instant time, List<SagaFact> facts) {
+    List<SagaFact> all = new ArrayList<>(facts);
+    all.add(new SagaFact.Resolved(TIME, time));
+    return encode(new byte[0], all, null);
   }
 
   /** Encodes a first record. Its {@link StoredTags} count as a fact, which decoding skips. */
@@ -186,8 +201,16 @@ final class FactCodec {
         out.writeBoolean(done);
       }
       case SagaFact.Resumed() -> out.writeByte(13);
+      case SagaFact.Abandoned abandoned -> writeAbandoned(out, abandoned);
       case SagaFact.Flow flow -> FlowCodec.write(out, flow);
     }
+  }
+
+  private static void writeAbandoned(DataOutputStream out, SagaFact.Abandoned abandoned)
+      throws IOException {
+    named(out, 24, abandoned.by());
+    text(out, abandoned.why());
+    instant(out, abandoned.at());
   }
 
   private static SagaFact asResolution(String trace) {
@@ -198,7 +221,7 @@ final class FactCodec {
   private static SagaFact readResolved(DataInputStream in) throws IOException {
     Resolution resolution = resolution(in);
     Instant at = instant(in);
-    return resolution.branch().equals(TRACE_BRANCH)
+    return resolution.branch().equals(TRACE_BRANCH) && !resolution.why().equals(TIME.why())
         ? new SagaFact.Traced(resolution.why())
         : new SagaFact.Resolved(resolution, at);
   }
@@ -209,6 +232,12 @@ final class FactCodec {
   }
 
   static List<SagaFact> decode(byte[] body, int offset) throws UnreadableHistoryException {
+    return decode(body, offset, time -> {});
+  }
+
+  /** Decodes the facts of a record, and reports its time if it has one. */
+  static List<SagaFact> decode(byte[] body, int offset, Consumer<Instant> time)
+      throws UnreadableHistoryException {
     try (DataInputStream in =
         new DataInputStream(new ByteArrayInputStream(body, offset, body.length - offset))) {
       int format = in.readUnsignedByte();
@@ -221,7 +250,10 @@ final class FactCodec {
       List<SagaFact> facts = new ArrayList<>(count);
       for (int i = 0; i < count; i++) {
         SagaFact fact = read(in);
-        if (facts.size() == 1
+        if (fact instanceof SagaFact.Resolved stamp
+            && stamp.resolution().branch().equals(TRACE_BRANCH)) {
+          time.accept(stamp.at());
+        } else if (facts.size() == 1
             && facts.getFirst() instanceof SagaFact.Migrated migrated
             && fact instanceof SagaFact.Items list
             && list.step().equals(KEPT_KEYS)) {
@@ -268,6 +300,7 @@ final class FactCodec {
       case 10 -> readResolved(in);
       case 11 -> readMigrated(in);
       case 12 -> new SagaFact.Ended(in.readBoolean());
+      case 24 -> new SagaFact.Abandoned(text(in), text(in), instant(in));
       case 13 -> new SagaFact.Resumed();
       default -> FlowCodec.read(tag, in);
     };

@@ -14,10 +14,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * The tags 14 to 19 of {@link FactCodec}. They are written only by sagas that use waits,
- * conditions, lists or messages, so earlier releases can still read all other sagas.
+ * The tags 14 to 19 and 21 to 23 of {@link FactCodec}. They are written only by sagas that use
+ * waits, conditions, lists or messages, so earlier releases can still read all other sagas.
  */
 final class FlowCodec {
 
@@ -36,6 +37,16 @@ final class FlowCodec {
         remark(out, signal.why());
       }
       case SagaFact.TimedOut timedOut -> {}
+      case SagaFact.Expanded list -> OutlineCodec.write(out, list.outline());
+      case SagaFact.Choosing choice -> {
+        text(out, String.join(" ", choice.signals()));
+        text(out, choice.earliest());
+      }
+      case SagaFact.TimerMoved moved -> {
+        instant(out, moved.until());
+        remark(out, moved.by());
+        remark(out, moved.why());
+      }
       case SagaFact.Items list -> {
         out.writeShort(list.items().size());
         for (byte[] item : list.items()) {
@@ -57,6 +68,9 @@ final class FlowCodec {
       case SagaFact.TimedOut timedOut -> 17;
       case SagaFact.Items items -> 18;
       case SagaFact.Replied reply -> 19;
+      case SagaFact.Expanded list -> 21;
+      case SagaFact.Choosing choice -> 22;
+      case SagaFact.TimerMoved moved -> 23;
     };
   }
 
@@ -68,6 +82,13 @@ final class FlowCodec {
       case 17 -> new SagaFact.TimedOut(text(in));
       case 18 -> new SagaFact.Items(text(in), readItems(in));
       case 19 -> new SagaFact.Replied(text(in), phase(in), readVerdict(in));
+      case 21 -> new SagaFact.Expanded(text(in), OutlineCodec.read(in));
+      case 22 ->
+          new SagaFact.Choosing(
+              text(in),
+              Stream.of(text(in).split(" ")).filter(name -> !name.isEmpty()).toList(),
+              text(in));
+      case 23 -> new SagaFact.TimerMoved(text(in), instant(in), text(in), text(in));
       default -> throw new UnreadableHistoryException("saga fact with tag " + tag + " is unknown");
     };
   }

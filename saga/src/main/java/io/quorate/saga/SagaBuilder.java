@@ -126,7 +126,8 @@ public final class SagaBuilder<I> {
   /**
    * Adds one step per item of a list, after all the steps that the previous call added. The steps
    * are named {@code name/0}, {@code name/1} and so on, run in that order, and are compensated in
-   * reverse. A saga has at most 1,000 steps, counting its items and the {@code forEach} itself.
+   * reverse, unless the step has a {@link Step#parallelism(int)}. A saga has at most 1,000 steps,
+   * counting its items and the {@code forEach} itself.
    *
    * @param name 1..60 letters, digits, '.', '_' or '-'
    * @param items computes the list when the saga starts. The items are stored in the log. If the
@@ -148,6 +149,50 @@ public final class SagaBuilder<I> {
       Function<I, ? extends List<? extends E>> items,
       Codec<E> codec,
       Step<E, ?> step) {
+    requireNonNull(items, "items");
+    return list(
+        new ForEach<I, E>(
+            name,
+            (context, input) -> items.apply(input),
+            false,
+            requireNonNull(codec, "codec"),
+            step));
+  }
+
+  /**
+   * Adds steps like {@link #forEach(String, Function, Step)}, for a list that is computed when the
+   * preceding steps are done, and is then stored.
+   *
+   * @param items reads the input and earlier results, and must not block. The saga is parked if it
+   *     throws, or if the items exceed the limit on steps or 4 MiB
+   */
+  public <E> SagaBuilder<I> forEachComputed(
+      String name, BiFunction<StepContext, I, ? extends List<? extends E>> items, Step<E, ?> step) {
+    return forEachComputed(name, items, step.inputCodec(), step);
+  }
+
+  /**
+   * Adds steps like {@link #forEachComputed(String, BiFunction, Step)}, with a custom codec for the
+   * items.
+   */
+  public <E> SagaBuilder<I> forEachComputed(
+      String name,
+      BiFunction<StepContext, I, ? extends List<? extends E>> items,
+      Codec<E> codec,
+      Step<E, ?> step) {
+    requireNonNull(items, "items");
+    return list(
+        new ForEach<I, E>(
+            name,
+            (context, input) -> items.apply(requireNonNull(context), input),
+            true,
+            requireNonNull(codec, "codec"),
+            step));
+  }
+
+  private SagaBuilder<I> list(ForEach<I, ?> list) {
+    String name = list.name();
+    Step<?, ?> step = list.template();
     Step.requireName("forEach", name);
     if (ForEach.itemName(name, SagaShape.STEPS_MAX - 1).length() > BranchRef.BRANCH_LENGTH_MAX) {
       throw new IllegalArgumentException(
@@ -160,10 +205,10 @@ public final class SagaBuilder<I> {
           "saga %s: forEach \"%s\" repeats %s (expected: a compensatable step, a wait, or a retriable step without a lock)"
               .formatted(id, name, step));
     }
-    ForEach<I, E> list =
-        new ForEach<>(name, requireNonNull(items, "items"), requireNonNull(codec, "codec"), step);
+    Step<I, Void> end = Step.passive(name, step.kind(), Codec.nothing(), StepRole.FOR_EACH);
+    // Like a step with an open condition, a list that is not computed yet has certainly not begun.
     return then(
-        Step.<I, Void>passive(name, step.kind(), Codec.nothing(), StepRole.FOR_EACH)
+        (list.isComputedLater() ? end.when((context, input) -> true) : end)
             .with(copy -> copy.list = list));
   }
 
@@ -194,6 +239,11 @@ public final class SagaBuilder<I> {
   private void add(Step<I, ?> step, Set<String> needed) {
     if (step.name().equals(Step.ON_END)) {
       Step.requireName("step", step.name());
+    }
+    if (step.parallelism() > 1) {
+      throw new InvalidSagaException(
+          "saga %s: step \"%s\" has a parallelism (expected: only on the step of a forEach; atMost limits calls across sagas)"
+              .formatted(id, step.name()));
     }
     steps.add(step);
     Set<String> earlier = after.put(step.name(), Set.copyOf(needed));

@@ -63,6 +63,7 @@ public final class SagaCoordinator implements AutoCloseable {
 
   private final Scheduler scheduler;
   private final Signals signals;
+  private final DeploymentCheck deployment;
   private final @Nullable SignalRelay relay;
 
   /** Opens the runtime for a coordinator's protocols. */
@@ -102,7 +103,11 @@ public final class SagaCoordinator implements AutoCloseable {
     if (relay != null) {
       relay.start();
     }
-    return new SagaCoordinator(log, List.of(sagas), runtime, scheduler, signals, relay);
+    var coordinator = new SagaCoordinator(log, List.of(sagas), runtime, scheduler, signals, relay);
+    if (!(log instanceof MemoryLog)) {
+      coordinator.deployment.start();
+    }
+    return coordinator;
   }
 
   private SagaCoordinator(
@@ -118,6 +123,7 @@ public final class SagaCoordinator implements AutoCloseable {
     this.scheduler = scheduler;
     this.signals = signals;
     this.relay = relay;
+    deployment = new DeploymentCheck(log, registered, runtime, scheduler);
   }
 
   /**
@@ -520,6 +526,7 @@ public final class SagaCoordinator implements AutoCloseable {
    */
   @Override
   public void close() {
+    deployment.stop();
     if (relay != null) {
       relay.close();
     }

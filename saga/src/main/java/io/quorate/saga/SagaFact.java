@@ -140,6 +140,12 @@ sealed interface SagaFact {
   /** It is over: done, or undone. */
   record Ended(boolean done) implements SagaFact {}
 
+  /**
+   * An operator has ended the saga without its definition; neither completion nor compensation is
+   * known.
+   */
+  record Abandoned(String by, String why, Instant at) implements SagaFact {}
+
   /** A fact about the control flow of one step; see {@link StepFlow}. */
   sealed interface Flow extends SagaFact {
     String step();
@@ -163,6 +169,18 @@ sealed interface SagaFact {
 
   /** The encoded items of a {@code forEach}. */
   record Items(String step, List<byte[]> items) implements Flow {}
+
+  /** A list was computed when the saga reached it; the outline now includes its items. */
+  record Expanded(String step, List<Outline> outline) implements Flow {}
+
+  /**
+   * A {@code firstOf} has begun to wait for these signals. The option {@code earliest} decides if
+   * none arrives.
+   */
+  record Choosing(String step, List<String> signals, String earliest) implements Flow {}
+
+  /** An operator has changed the end of a wait. */
+  record TimerMoved(String step, Instant until, String by, String why) implements Flow {}
 
   /** A participant's reply. It occurs only in requests; the log records its consequences. */
   record Replied(String step, Phase phase, Verdict verdict) implements Flow {}

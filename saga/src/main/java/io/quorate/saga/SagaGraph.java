@@ -102,6 +102,9 @@ final class SagaGraph {
   }
 
   private List<Action> actions(SagaFact.Outline step) {
+    if (ledger.ended() != null) {
+      return List.of();
+    }
     StepState known = ledger.step(step.step());
     boolean forward = ledger.forward(step.step());
     if (!known.needsPerson()) {

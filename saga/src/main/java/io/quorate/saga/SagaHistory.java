@@ -29,17 +29,15 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     LogRecord first = records.getFirst();
     ProtocolId id = ProtocolId.decode(ByteBuffer.wrap(first.body()));
     List<SagaFact> facts = firstFacts(first);
-    SagaLedger ledger = SagaLedger.begin((SagaFact.Began) facts.getFirst(), id.version());
-    for (SagaFact fact : facts.subList(1, facts.size())) {
-      ledger = ledger.apply(fact);
-    }
+    LedgerBuilder ledger =
+        new LedgerBuilder(SagaLedger.begin((SagaFact.Began) facts.getFirst(), id.version()));
+    facts.subList(1, facts.size()).forEach(ledger::apply);
     for (LogRecord record : records.subList(1, records.size())) {
-      for (SagaFact fact : FactCodec.decode(record.body(), 0)) {
-        ledger = ledger.apply(fact);
-      }
+      FactCodec.decode(record.body(), 0).forEach(ledger::apply);
     }
     LogRecord last = records.getLast();
-    return new SagaHistory(first.tx(), id, last.seq(), last.kind() == LogRecord.Kind.PARK, ledger);
+    return new SagaHistory(
+        first.tx(), id, last.seq(), last.kind() == LogRecord.Kind.PARK, ledger.build());
   }
 
   /** The facts of the first record, which start with {@link SagaFact.Began}. */
@@ -110,7 +108,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
           && step.kind() == StepKind.COMPENSATABLE
           && known.is(StepState.Status.IDLE)
           && (known.locked() || !step.locks())) {
-        seen = seen.asked(step.name(), false);
+        seen = seen.with(step.name(), known.asked(false));
       }
     }
     return seen;
@@ -121,24 +119,27 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
    */
   private static <I> SagaState<I> asked(
       SagaState<I> state, boolean isFirstStart, boolean afterCrash, boolean mayHaveLostAnswers) {
-    SagaLedger seen = state.ledger();
+    LedgerBuilder seen = new LedgerBuilder(state.ledger());
     if (!afterCrash) {
       for (var step : state.ledger().steps().entrySet()) {
         if (step.getValue().crashes().isCounting()) {
-          seen = seen.with(step.getKey(), step.getValue().survived());
+          seen.put(step.getKey(), step.getValue().survived());
         }
       }
     }
-    if (seen.forward()) {
+    if (state.ledger().forward()) {
       for (Step<I, ?> step : state.definition().steps()) {
         if (state.mayRun(step.name())) {
-          seen = seen.asked(step.name(), isFirstStart);
+          seen.put(step.name(), seen.step(step.name()).asked(isFirstStart));
         } else if (mayHaveLostAnswers) {
-          seen = seen.perhapsCalled(step.name());
+          seen.put(step.name(), seen.step(step.name()).perhapsCalled());
         }
       }
     }
-    return state.with(seen.isEnding() ? seen.asked(Step.ON_END, false) : seen);
+    if (state.ledger().isEnding()) {
+      seen.put(Step.ON_END, seen.step(Step.ON_END).asked(false));
+    }
+    return state.with(seen.build());
   }
 
   /** Returns the facts that migrate the saga to {@code definition}; none if it has that version. */
@@ -273,8 +274,8 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
 
   private void requireKnown(SagaDefinition<?> definition, Set<String> seen)
       throws UnreadableHistoryException {
-    Set<String> unknown = new LinkedHashSet<>(seen);
-    unknown.removeAll(definition.shape().names());
+    Set<String> unknown = new LinkedHashSet<>();
+    seen.stream().filter(name -> !definition.shape().has(name)).forEach(unknown::add);
     unknown.removeAll(retired(definition).keySet());
     if (definition.shape().onEnd() != null) {
       unknown.remove(Step.ON_END);
@@ -290,6 +291,9 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
    * A step that is new, gone, moved or of another kind could decide about what is final already.
    */
   private void requireSameOutline(SagaDefinition<?> definition) throws UnreadableHistoryException {
+    if (ledger.began().outline().equals(definition.shape().outline())) {
+      return;
+    }
     Map<String, SagaFact.Outline> before = new LinkedHashMap<>();
     ledger.began().outline().forEach(step -> before.put(step.step(), step));
     List<String> differences = new ArrayList<>();

@@ -1,7 +1,5 @@
 package io.quorate.saga;
 
-import io.quorate.core.tx.Phase;
-import io.quorate.core.tx.machine.Resolution;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -20,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param undoing why it is being undone; {@code null} while it goes forward
  * @param resumed whether a crash may have lost answers whose result its caller had already got
  * @param ended how it ended: true for done; {@code null} while it has not
+ * @param abandoned the decision of the operator who ended it without its definition
  */
 record SagaLedger(
     SagaFact.Began began,
@@ -28,10 +27,11 @@ record SagaLedger(
     Map<String, StepFlow> flows,
     @Nullable String undoing,
     boolean resumed,
-    @Nullable Boolean ended) {
+    @Nullable Boolean ended,
+    SagaFact.@Nullable Abandoned abandoned) {
 
   static SagaLedger begin(SagaFact.Began began, int version) {
-    return new SagaLedger(began, version, Map.of(), Map.of(), null, false, null);
+    return new SagaLedger(began, version, Map.of(), Map.of(), null, false, null, null);
   }
 
   StepState step(String name) {
@@ -94,7 +94,7 @@ record SagaLedger(
       if (forward()
           && state.is(StepState.Status.IDLE)
           && (state.mayHaveRun() || free)
-          && !isGated(outline.step())) {
+          && !(outline.isConditional() && flow(outline.step()).isSelected() == null)) {
         running.add(outline.step());
       }
     }
@@ -102,129 +102,11 @@ record SagaLedger(
   }
 
   SagaLedger apply(SagaFact fact) {
-    return switch (fact) {
-      case SagaFact.Began again ->
-          throw new IllegalStateException("a second begin at " + again.startedAt());
-      case SagaFact.Locked(String step) -> with(step, step(step).withLock());
-      case SagaFact.Tried t ->
-          settled(t.step(), step(t.step()).tried(t.attempt(), t.retryAt(), t.cause()));
-      case SagaFact.Done(String step, byte[] result) -> settled(step, step(step).done(result));
-      case SagaFact.Refused(String step, String reason) ->
-          settled(step, step(step).to(StepState.Status.REFUSED, reason));
-      case SagaFact.Decided decided -> decide(decided);
-      case SagaFact.Undone(String step) ->
-          settled(step, step(step).to(StepState.Status.UNDONE, ""));
-      case SagaFact.Parked(String step, Phase phase, int attempts, String why) ->
-          settled(
-              step,
-              step(step)
-                  .parked(
-                      phase == Phase.TRY ? StepState.Status.PARKED : StepState.Status.PARKED_UNDO,
-                      attempts,
-                      why));
-      case SagaFact.Conflicted(String step, Phase phase, String what) ->
-          settled(step, step(step).to(StepState.Status.CONFLICT, phase + ": " + what));
-      case SagaFact.Resolved resolved -> resolve(resolved.resolution());
-      case SagaFact.Migrated migrated -> migrate(migrated);
-      case SagaFact.Traced traced -> this;
-      case SagaFact.Flow flow -> applyFlow(flow.step(), flow);
-      case SagaFact.Resumed() -> new SagaLedger(began, version, steps, flows, undoing, true, ended);
-      case SagaFact.Ended(boolean done) ->
-          new SagaLedger(began, version, steps, flows, undoing, resumed, done);
-    };
-  }
-
-  private SagaLedger applyFlow(String name, SagaFact.Flow fact) {
-    StepFlow flow = flow(name);
-    return switch (fact) {
-      case SagaFact.Selected selected ->
-          with(name, flow.selected(selected.runs()))
-              .with(
-                  name,
-                  selected.runs() ? step(name) : step(name).to(StepState.Status.DONE, "skipped"));
-      case SagaFact.Waiting waiting ->
-          with(name, flow.waitingUntil(waiting.until()))
-              .with(name, step(name).waiting(waiting.until()));
-      case SagaFact.Signaled signal -> with(name, flow.signaled(signal.value()));
-      case SagaFact.TimedOut timedOut -> with(name, flow.timedOut());
-      case SagaFact.Items list -> with(name, flow.withItems(list.items()));
-      case SagaFact.Replied reply -> this;
-    };
-  }
-
-  /** Sets the state of a step, and ends its wait if it has one. */
-  private SagaLedger settled(String step, StepState state) {
-    SagaLedger next = with(step, state);
-    return flow(step).until() == null ? next : next.with(step, flow(step).waitingUntil(null));
-  }
-
-  private SagaLedger with(String step, StepFlow flow) {
-    Map<String, StepFlow> changed = new LinkedHashMap<>(flows);
-    changed.put(step, flow);
-    return new SagaLedger(began, version, steps, changed, undoing, resumed, ended);
-  }
-
-  /** The step may have been called by an earlier coordinator; kept in memory only. */
-  SagaLedger asked(String step, boolean isFirstStart) {
-    return with(step, step(step).asked(isFirstStart));
-  }
-
-  /** Lost answers may have led an earlier coordinator as far as this step; kept in memory only. */
-  SagaLedger perhapsCalled(String step) {
-    return with(step, step(step).perhapsCalled());
+    return new LedgerBuilder(this).apply(fact).build();
   }
 
   SagaLedger with(String step, StepState state) {
-    Map<String, StepState> changed = new LinkedHashMap<>(steps);
-    changed.put(step, state);
-    return new SagaLedger(began, version, changed, flows, undoing, resumed, ended);
-  }
-
-  private SagaLedger decide(SagaFact.Decided decided) {
-    Map<String, StepState> changed = new LinkedHashMap<>();
-    steps.forEach(
-        (name, state) ->
-            changed.put(
-                name, state.is(StepState.Status.IDLE) ? state.to(state.status(), "") : state));
-    for (String step : decided.doubtful()) {
-      changed.put(step, step(step).to(StepState.Status.DOUBTFUL, "no answer when undoing began"));
-    }
-    Map<String, StepFlow> stopped = new LinkedHashMap<>(flows);
-    stopped.replaceAll((name, flow) -> flow.waitingUntil(null));
-    return new SagaLedger(began, version, changed, stopped, decided.why(), resumed, ended);
-  }
-
-  private SagaLedger resolve(Resolution resolution) {
-    String name = resolution.branch();
-    StepState state = step(name);
-    String note = resolution.action() + " by " + resolution.by() + ": " + resolution.why();
-    return switch (resolution.action()) {
-      case UNDO -> this;
-      case TAKE_AS_DONE ->
-          (isGated(name) ? with(name, flow(name).selected(true)) : this)
-              .with(name, state.done(null));
-      case TAKE_AS_UNDONE ->
-          with(
-              name, state.to(forward() ? StepState.Status.REFUSED : StepState.Status.UNDONE, note));
-      case RETRY ->
-          confirmKeys(name)
-              .with(
-                  name,
-                  state.to(
-                      forward(name)
-                          ? StepState.Status.IDLE
-                          : state.result() == null
-                              ? StepState.Status.DOUBTFUL
-                              : StepState.Status.DONE,
-                      note));
-    };
-  }
-
-  private SagaLedger confirmKeys(String name) {
-    Phase phase = forward(name) ? Phase.TRY : Phase.CANCEL;
-    return step(name).detail().startsWith(StepNames.AMBIGUOUS)
-        ? with(name, flow(name).with(flow(name).names().confirm(phase)))
-        : this;
+    return new LedgerBuilder(this).put(step, state).build();
   }
 
   /** Returns the steps whose action may have been called, and may be called again. */
@@ -244,7 +126,7 @@ record SagaLedger(
     return outline.stream().allMatch(step -> step.role() == StepRole.CALL && !step.isConditional());
   }
 
-  private SagaLedger migrate(SagaFact.Migrated migrated) {
+  SagaLedger migrate(SagaFact.Migrated migrated) {
     Map<String, StepState> renamed = new LinkedHashMap<>();
     steps.forEach((name, state) -> renamed.put(migrated.names().getOrDefault(name, name), state));
     // The new version may know another order: note what may have been running under the old one.
@@ -265,7 +147,7 @@ record SagaLedger(
             migrated.outline(),
             began.namespace());
     return new SagaLedger(
-        now, migrated.to(), renamed, migrateFlows(migrated), undoing, resumed, ended);
+        now, migrated.to(), renamed, migrateFlows(migrated), undoing, resumed, ended, abandoned);
   }
 
   /**

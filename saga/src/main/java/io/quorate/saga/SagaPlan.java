@@ -45,6 +45,7 @@ final class SagaPlan<I> {
     if (turn.state().ledger().ended() != null) {
       return turn.finish(null, false);
     }
+    new SagaWaits<>(turn, this).dropRetired();
     checkDeadline();
     if (turn.state().ledger().isEnding() || goForward() || goBackward()) {
       end();
@@ -95,21 +96,30 @@ final class SagaPlan<I> {
   /** Starts the steps that are ready, and returns whether all steps are done. */
   private boolean goForward() {
     boolean allDone = true;
+    SagaLists<I> lists = new SagaLists<>(turn);
     for (Step<I, ?> step : turn.state().definition().steps()) {
       String name = step.name();
       if (!turn.state().ledger().forward()) {
         return false;
       }
-      if (turn.state().step(name).is(StepState.Status.IDLE)
-          && turn.state().prerequisitesDone(name)
-          && isSelected(step)) {
+      boolean isNext =
+          turn.state().step(name).is(StepState.Status.IDLE) && turn.state().prerequisitesDone(name);
+      if (isNext && lists.needsItems(step)) {
+        lists.compute(step.list().orElseThrow());
+        return goForward();
+      }
+      // An item that has begun continues, even if a new release has lowered the parallelism.
+      if (isNext && (lists.admits(step) || !turn.state().isGated(name)) && isSelected(step)) {
         if (!step.role().hasEffect()) {
           new SagaWaits<>(turn, this).advance(step, probes);
         } else if (isReady(name) && hasLock(step)) {
           callOrExpire(step, Phase.TRY);
         }
       }
-      allDone &= turn.state().step(name).is(StepState.Status.DONE);
+      if (!turn.state().step(name).is(StepState.Status.DONE)) {
+        allDone = false;
+        lists.count(step);
+      }
     }
     return allDone && turn.state().inFlight().isEmpty();
   }
@@ -121,10 +131,7 @@ final class SagaPlan<I> {
       return true;
     }
     try {
-      boolean runs =
-          step.isSelected(
-              new SagaContext(state, state.forParticipant(state.nextCall(step.name(), Phase.TRY))),
-              state.requireInput());
+      boolean runs = step.isSelected(state.contextOf(step.name()), state.requireInput());
       Optional<String> unused = runs ? step.lockFor(state.requireInput()) : Optional.empty();
       turn.note(new SagaFact.Selected(step.name(), runs));
       return runs;
@@ -210,8 +217,20 @@ final class SagaPlan<I> {
     }
     List<Step<I, ?>> steps = start.definition().steps();
     boolean left = !start.inFlight().isEmpty();
+    SagaLists<I> lists = new SagaLists<>(turn);
+    steps.stream().filter(this::isBusy).forEach(lists::count);
     for (Step<I, ?> step : steps.reversed()) {
-      left |= undo(step);
+      boolean wasBusy = isBusy(step);
+      left |=
+          wasBusy || lists.admits(step)
+              ? undo(step)
+              : !turn.state().step(step.name()).leavesNothing();
+      if (!wasBusy && isBusy(step)) {
+        lists.count(step);
+      } else if (wasBusy && !isBusy(step) && step.parallelism() > 1) {
+        return goBackward(); // It was parked, which leaves room for an item that this pass has
+        // skipped.
+      }
     }
     for (Step<I, ?> gone : start.retired().values()) {
       left |= undo(gone);
@@ -244,6 +263,12 @@ final class SagaPlan<I> {
         && later.stream()
             .allMatch(
                 name -> state.step(name).leavesNothing() && !state.inFlight().containsKey(name));
+  }
+
+  /** Returns whether the step has a call in flight, or waits to repeat one or for its reply. */
+  private boolean isBusy(Step<I, ?> step) {
+    return turn.state().inFlight().containsKey(step.name())
+        || turn.state().notBefore(step.name()) != null;
   }
 
   private boolean isLater(@Nullable Instant at) {

@@ -26,6 +26,7 @@ import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.Recovery;
 import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.machine.Resolution;
+import io.quorate.core.tx.machine.ResolutionRefusedException;
 import io.quorate.core.tx.machine.Standing;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.machine.Transition;
@@ -354,6 +355,35 @@ final class SagaProtocol<I>
       throw new RequestRefusedException("saga %s: signals need a SagaCoordinator".formatted(tx));
     }
     signals.sendAsOperator(tx, branch, value, by, why);
+  }
+
+  @Override
+  public byte[] moveTimer(String branch, Instant until, String by, String why, Instant now) {
+    return SagaRequests.encode(
+        new SagaFact.TimerMoved(branch, SagaWaits.requireInRange("until", until, now), by, why));
+  }
+
+  @Override
+  public LogRecord abandon(List<LogRecord> history, String by, String why, Instant now) {
+    TxId tx = history.getFirst().tx();
+    if (!readsEnded(ProtocolId.of(history.getFirst()))) {
+      throw new ResolutionRefusedException(
+          "transaction %s: %s (expected: a saga)".formatted(tx, ProtocolId.of(history.getFirst())));
+    }
+    try {
+      return new LogRecord(
+          tx,
+          SagaHistory.read(history).lastSeq() + 1,
+          LogRecord.Kind.END,
+          LogRecord.Force.FORCED,
+          null,
+          Set.of(),
+          FactCodec.encode(new byte[0], List.of(new SagaFact.Abandoned(by, why, now))));
+    } catch (UnreadableHistoryException unreadable) {
+      throw new ResolutionRefusedException(
+          "transaction %s: %s (expected: abandoned by a release that can read its records)"
+              .formatted(tx, unreadable.getMessage()));
+    }
   }
 
   @Override

@@ -71,6 +71,7 @@ final class SagaRequests<I> {
               reply.phase(),
               facts.getLast() instanceof SagaFact.Tried tried ? tried.attempt() : ANY_ATTEMPT,
               reply.verdict());
+      case SagaFact.TimerMoved moved -> new SagaWaits<>(turn, plan).move(moved);
       case SagaFact.Resolved resolved when facts.getLast() instanceof SagaFact.Done done -> {
         new SagaResolution<>(turn, plan).takeAsDone(resolved.resolution(), done.result());
         yield true;
@@ -88,7 +89,8 @@ final class SagaRequests<I> {
     boolean isNew = isNew(turn.tx(), turn.state().ledger(), signal, codec);
     if (isNew) {
       turn.note(signal);
-      if (awaitsReader(turn.state().step(signal.step()))) {
+      StepState step = turn.state().step(signal.step());
+      if (awaitsReader(step) || SagaWaits.lacksEndTime(step)) {
         turn.note(new SagaFact.Done(signal.step(), signal.value()));
       }
     }
@@ -163,12 +165,16 @@ final class SagaRequests<I> {
     boolean isOpen =
         ledger.step(step).is(StepState.Status.IDLE)
             || ledger.isGated(step)
-            || awaitsReader(ledger.step(step));
+            || awaitsReader(ledger.step(step))
+            || SagaWaits.lacksEndTime(ledger.step(step));
     if (!awaits.contains(step)) {
       return "no step awaits it (expected: one of " + awaits + ")";
     }
     if (!isOpen && ledger.flow(step).timeouts() > 0) {
       return SignalPort.TIMED_OUT;
+    }
+    if (ledger.abandoned() != null) {
+      return "the saga was abandoned";
     }
     if (!ledger.forward()) {
       return "the saga is undone: " + ledger.undoing();

@@ -25,6 +25,11 @@ final class SagaResolution<I> {
   }
 
   void take(Resolution resolution) {
+    if (resolution.action() == Resolution.Action.RETRY
+        && turn.state().retired().containsKey(resolution.branch())
+        && turn.state().ledger().flow(resolution.branch()).isSkipped()) {
+      return; // Loading the saga for this request has already dropped the retired wait.
+    }
     Step<I, ?> step = step(resolution);
     boolean forward = turn.state().ledger().forward(step.name());
     switch (resolution.action()) {

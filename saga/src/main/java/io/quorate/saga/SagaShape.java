@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,6 +74,12 @@ final class SagaShape<I> {
       @Nullable Step<I, ?> onEnd) {
     SagaShape<I> shape = link(saga, steps, after, onEnd);
     shape.checkKinds(saga);
+    for (ForEach<I, ?> list : shape.lists) {
+      if (shape.has(ForEach.itemName(list.name(), 0))) {
+        throw new InvalidSagaException(
+            "saga %s: step \"%s/0\" twice (expected: unique names)".formatted(saga, list.name()));
+      }
+    }
     return shape;
   }
 
@@ -113,23 +120,38 @@ final class SagaShape<I> {
   /** Evaluates the lists whose items are not recorded yet. */
   List<SagaFact.Items> missingItems(I input, Function<String, StepFlow> flows) {
     return lists.stream()
-        .filter(list -> flows.apply(list.name()).items() == null)
-        .map(list -> new SagaFact.Items(list.name(), list.evaluate(input)))
+        .filter(list -> !list.isComputedLater() && flows.apply(list.name()).items() == null)
+        .map(list -> new SagaFact.Items(list.name(), list.evaluate(null, input)))
         .toList();
   }
 
-  /** Inserts a chain of item steps before each {@code forEach}, which keeps the kinds in order. */
+  /**
+   * Inserts the steps of its recorded items before each {@code forEach} that lacks them, which
+   * keeps the kinds in order.
+   */
   SagaShape<I> expanded(String saga, Function<String, StepFlow> flows) {
     List<Step<I, ?>> all = new ArrayList<>();
     Map<String, Set<String>> edges = new HashMap<>();
     for (Step<I, ?> step : ordered) {
       Set<String> previous = after(step.name());
       List<byte[]> items = flows.apply(step.name()).items();
-      for (int i = 0; step.list().isPresent() && items != null && i < items.size(); i++) {
-        Step<I, ?> item = step.list().get().step(i, items.get(i));
-        all.add(item);
-        edges.put(item.name(), previous);
-        previous = Set.of(item.name());
+      ForEach<I, ?> list = step.list().orElse(null);
+      if (list != null
+          && items != null
+          && !items.isEmpty()
+          && !has(ForEach.itemName(list.name(), 0))) {
+        Set<String> names = new HashSet<>();
+        for (int i = 0; i < items.size(); i++) {
+          Step<I, ?> item = list.step(i, items.get(i));
+          all.add(item);
+          edges.put(item.name(), previous);
+          if (list.isParallel()) {
+            names.add(item.name());
+          } else {
+            previous = Set.of(item.name());
+          }
+        }
+        previous = list.isParallel() ? names : previous;
       }
       all.add(step);
       edges.put(step.name(), previous);

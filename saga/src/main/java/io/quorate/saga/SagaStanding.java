@@ -7,6 +7,7 @@ import io.quorate.core.tx.machine.Standing;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +53,10 @@ final class SagaStanding {
     }
     Outcome.Direction direction =
         state.ledger().forward() ? Outcome.Direction.FORWARD : Outcome.Direction.BACKWARD;
-    return new Standing(direction, List.copyOf(branches.values()), outcome(state));
+    return new Standing(
+        state.ledger().abandoned() == null ? direction : Outcome.Direction.UNDECIDED,
+        List.copyOf(branches.values()),
+        outcome(state));
   }
 
   private static Standing.Branch onEnd(SagaState<?> state) {
@@ -101,6 +105,10 @@ final class SagaStanding {
   /** What a caller may be told now. */
   static <I> Outcome<byte[]> outcome(SagaState<I> state) {
     SagaLedger ledger = state.ledger();
+    SagaFact.Abandoned abandoned = ledger.abandoned();
+    if (abandoned != null) {
+      return new Outcome.Hazard<>(state.tx(), leftBehind(ledger, abandoned));
+    }
     if (ledger.ended() != null) {
       String why = ledger.undoing();
       return ledger.ended()
@@ -124,5 +132,37 @@ final class SagaStanding {
     return parked != null
         ? parked
         : new Outcome.Pending<>(state.tx(), direction(state), SagaPlan.waitingFor(state));
+  }
+
+  /** Lists the steps of an abandoned saga that have, or may have, an effect. */
+  private static List<String> leftBehind(SagaLedger ledger, SagaFact.Abandoned abandoned) {
+    List<String> facts =
+        new ArrayList<>(List.of("abandoned by " + abandoned.by() + ": " + abandoned.why()));
+    Set<String> running = ledger.mayBeRunning();
+    boolean mayHaveLostResults =
+        ledger.forward() && ledger.began().durability() == Durability.START_DURABLE;
+    Set<String> names = new LinkedHashSet<>(ledger.steps().keySet());
+    for (SagaFact.Outline step : ledger.began().outline()) {
+      if (step.role().hasEffect()
+          && !ledger.flow(step.step()).isSkipped()
+          && !ledger.isGated(step.step())) {
+        names.add(step.step());
+      } else {
+        names.remove(step.step());
+      }
+    }
+    for (String name : names) {
+      StepState step = ledger.step(name);
+      if (!step.leavesNothing()) {
+        facts.add(name + ": " + step.status());
+      } else if (step.is(StepState.Status.IDLE)
+          && (running.contains(name)
+              || step.mayHaveRun()
+              || mayHaveLostResults
+              || name.equals(Step.ON_END))) {
+        facts.add(name + ": may have run");
+      }
+    }
+    return facts;
   }
 }

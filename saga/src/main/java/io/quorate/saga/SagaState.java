@@ -61,6 +61,16 @@ record SagaState<I>(
         definition, tx, epoch, lastSeq, ledger, input, retired, inFlight, lockWaits, polls, stuck);
   }
 
+  SagaState<I> with(SagaDefinition<I> expanded) {
+    return new SagaState<>(
+        expanded, tx, epoch, seq, ledger, input, retired, inFlight, lockWaits, polls, parked);
+  }
+
+  /** Returns the context for the functions that compute a step's condition, items or end time. */
+  StepContext contextOf(String step) {
+    return new SagaContext(this, forParticipant(nextCall(step, Phase.TRY)));
+  }
+
   I requireInput() {
     return requireNonNull(input, "the saga has ended");
   }

@@ -36,9 +36,17 @@ public final class SagaTimeline implements TimelineReader {
   public Timeline read(List<LogRecord> records) throws UnreadableHistoryException {
     List<TimelineEvent> events = new ArrayList<>();
     for (LogRecord record : records) {
+      List<Instant> time = new ArrayList<>();
       for (SagaFact fact :
-          record.seq() == 0 ? SagaHistory.firstFacts(record) : FactCodec.decode(record.body(), 0)) {
-        Optional.ofNullable(event(fact)).ifPresent(events::add);
+          record.seq() == 0
+              ? SagaHistory.firstFacts(record)
+              : FactCodec.decode(record.body(), 0, time::add)) {
+        if (fact instanceof SagaFact.Began began) {
+          time.add(began.startedAt());
+        }
+        Optional.ofNullable(event(fact))
+            .map(event -> event.at() != null || time.isEmpty() ? event : event.at(time.getFirst()))
+            .ifPresent(events::add);
       }
     }
     SagaLedger ledger = SagaHistory.read(records).ledger();
@@ -56,6 +64,9 @@ public final class SagaTimeline implements TimelineReader {
   }
 
   private static State course(SagaLedger ledger) {
+    if (ledger.abandoned() != null) {
+      return State.ABANDONED;
+    }
     if (ledger.ended() == null) {
       return ledger.forward() ? State.RUNNING : State.UNDOING;
     }
@@ -103,6 +114,14 @@ public final class SagaTimeline implements TimelineReader {
       case SagaFact.TimedOut(String step) -> TimelineEvent.of(EventType.TIMED_OUT, step);
       case SagaFact.Items list ->
           TimelineEvent.of(EventType.ITEMS, list.step(), String.valueOf(list.items().size()));
+      case SagaFact.TimerMoved moved ->
+          TimelineEvent.of(EventType.MOVE_TIMER, moved.step(), moved.why())
+              .by(moved.by())
+              .until(moved.until());
+      case SagaFact.Abandoned(String by, String why, Instant at) ->
+          TimelineEvent.of(EventType.ABANDON, "", why).by(by).at(at);
+      case SagaFact.Expanded shownAsItems -> null;
+      case SagaFact.Choosing shownAsWaiting -> null;
       case SagaFact.Replied neverStored -> null;
     };
   }

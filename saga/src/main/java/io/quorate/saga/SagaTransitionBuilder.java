@@ -105,6 +105,11 @@ final class SagaTransitionBuilder<I> {
     state = state.with(state.ledger().apply(fact));
   }
 
+  /** Continues with a definition in which another list has its items. */
+  void follow(SagaDefinition<I> expanded) {
+    state = state.with(expanded);
+  }
+
   void emit(TxEvent event) {
     effects.add(new Effect.Emit(event));
   }
@@ -259,7 +264,7 @@ final class SagaTransitionBuilder<I> {
         seq == 0
             ? FactCodec.encodeBegin(
                 bodyPrefix, facts, state.definition().tags().of(state.requireInput()))
-            : FactCodec.encode(bodyPrefix, facts));
+            : FactCodec.encodeAt(now, facts));
   }
 
   private LogRecord.Kind kind(int seq, boolean stuck) {
@@ -302,6 +307,7 @@ final class SagaTransitionBuilder<I> {
       case SagaFact.Conflicted c -> true;
       case SagaFact.Resolved r -> true;
       case SagaFact.Migrated m -> true;
+      case SagaFact.Abandoned a -> true;
       case SagaFact.Ended e -> everyStep;
       // A condition must not be evaluated again, a timer must not move, and a signal is
       // acknowledged.

@@ -1,5 +1,6 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.RequestRefusedException;
@@ -12,6 +13,7 @@ final class SagaWaits<I> {
   /** Starts the stored reason for parking a wait that continues when its signal is delivered. */
   static final String UNREADABLE_SIGNAL = "waiting for a release that can read the signal: ";
 
+  private static final String NO_END_TIME = "the end of the wait cannot be computed: ";
   private static final Duration PROBE_BACKOFF = Duration.ofMillis(500);
 
   private final SagaTransitionBuilder<I> turn;
@@ -35,15 +37,83 @@ final class SagaWaits<I> {
     Instant until = flow.until();
     if (signal != null && step.role() == StepRole.AWAIT) {
       complete(name, signal);
-    } else if (until == null && !step.waitTime().isZero()) {
-      turn.note(new SagaFact.Waiting(name, turn.now().plus(step.waitTime())));
-    } else if (plan.isReady(name)) {
+    } else if ((until != null || begin(step)) && plan.isReady(name)) {
       if (step.role() != StepRole.AWAIT) {
         complete(name, new byte[0]);
       } else if (probes) {
         turn.probe(name, step.timeout());
       } else {
         timeOut(step);
+      }
+    }
+  }
+
+  /** Records the end of the step's wait; returns false if the step was parked instead. */
+  private boolean begin(Step<I, ?> step) {
+    String name = step.name();
+    WaitEnd.Expiry expiry;
+    Instant until;
+    try {
+      expiry = step.expiry(turn.state().contextOf(name), turn.state().requireInput(), turn.now());
+      until = requireInRange("time", expiry.at(), turn.now());
+    } catch (Throwable failed) {
+      turn.park(name, Phase.TRY, 0, NO_END_TIME + CallbackFailures.printable(failed));
+      return false;
+    }
+    Choice choice = step.choice();
+    if (choice != null) {
+      turn.note(new SagaFact.Choosing(name, choice.signals(), expiry.option()));
+    }
+    if (until.isAfter(turn.now()) || step.role() == StepRole.AWAIT) {
+      turn.note(new SagaFact.Waiting(name, until));
+    }
+    return true;
+  }
+
+  /** Rejects an end time that is too far ahead, and replaces one in the past with the present. */
+  static Instant requireInRange(String field, Instant until, Instant now) {
+    if (until.isAfter(now.plus(Step.DURABLE_WAIT_MAX))) {
+      throw new IllegalArgumentException(
+          "%s: %s (expected: at most 3650 days ahead)".formatted(field, until));
+    }
+    return until.isBefore(now) ? now : until;
+  }
+
+  /**
+   * Returns whether a step was parked before its wait began, so that it still accepts its signal.
+   */
+  static boolean lacksEndTime(StepState step) {
+    return step.is(StepState.Status.PARKED) && step.detail().startsWith(NO_END_TIME);
+  }
+
+  /** Applies an operator's request, and returns whether it changed the saga. */
+  boolean move(SagaFact.TimerMoved request) {
+    SagaState<I> state = turn.state();
+    String name = state.currentName(request.step());
+    Instant until = state.ledger().ended() == null ? state.ledger().flow(name).until() : null;
+    // Once its time has come, the timeout or a late sender may have closed the signal's slot for
+    // good.
+    if (until == null
+        || (state.definitionOf(name).role() == StepRole.AWAIT && !until.isAfter(turn.now()))) {
+      throw new RequestRefusedException(
+          "saga %s: step %.80s is not waiting (expected: a wait that has begun and not expired)"
+              .formatted(turn.tx(), name));
+    }
+    if (until.equals(request.until())) {
+      return false;
+    }
+    turn.note(new SagaFact.TimerMoved(name, request.until(), request.by(), request.why()));
+    return true;
+  }
+
+  /**
+   * Skips the parked waits that a migration has retired: they have no effect, and nothing depends
+   * on them.
+   */
+  void dropRetired() {
+    for (Step<I, ?> step : turn.state().retired().values()) {
+      if (!step.role().hasEffect() && turn.state().step(step.name()).is(StepState.Status.PARKED)) {
+        turn.note(new SagaFact.Selected(step.name(), false));
       }
     }
   }
@@ -76,7 +146,12 @@ final class SagaWaits<I> {
     String name = step.name();
     String reason = "timed out: no signal by " + turn.state().ledger().flow(name).until();
     turn.note(new SagaFact.TimedOut(name));
-    byte[] fallback = step.fallback();
+    Choice choice = step.choice();
+    SagaFact.Choosing recorded = turn.state().ledger().flow(name).choice();
+    byte[] fallback =
+        choice == null || recorded == null
+            ? step.fallback()
+            : choice.resultAtExpiry(recorded.earliest());
     if (fallback != null) {
       complete(name, fallback);
     } else if (step.kind() == StepKind.RETRIABLE) {

@@ -11,6 +11,7 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.log.LogRecord;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -112,7 +113,7 @@ public final class Step<I, R> {
   /** The name of the {@link SagaBuilder#onEnd} step, which no other step can have. */
   static final String ON_END = "@end";
 
-  private static final Duration DURABLE_WAIT_MAX = Duration.ofDays(3_650);
+  static final Duration DURABLE_WAIT_MAX = Duration.ofDays(3_650);
   private static final Duration WAIT_MAX = Duration.ofDays(30);
 
   private final String name;
@@ -299,7 +300,7 @@ public final class Step<I, R> {
 
   /** Lets an {@link Steps#await} continue with this value after its timeout, instead of failing. */
   public Step<I, R> orElse(@Nullable R value) {
-    require(role() == StepRole.AWAIT, "orElse", "a step created by await");
+    require(role() == StepRole.AWAIT && choice() == null, "orElse", "a step created by await");
     byte[] encoded = codec.encode(value);
     return with(copy -> copy.fallback = encoded);
   }
@@ -322,6 +323,28 @@ public final class Step<I, R> {
       requireName("path", path.replace(Nesting.SEPARATOR, '.'));
     }
     return new Step<>(path, kind, codec, action, compensation, policy);
+  }
+
+  /**
+   * Sets how many items of a {@link SagaBuilder#forEach} may be unfinished, or being compensated,
+   * at a time in one saga. The range is 1, the default, to 1,000.
+   */
+  public Step<I, R> parallelism(int items) {
+    return with(copy -> copy.parallelism = ForEach.requireParallelism(name, items));
+  }
+
+  int parallelism() {
+    return policy.parallelism;
+  }
+
+  @Nullable Choice choice() {
+    return policy.choice;
+  }
+
+  WaitEnd.Expiry expiry(StepContext context, I input, Instant now) {
+    return policy.waitEnd == null
+        ? new WaitEnd.Expiry(now.plus(waitTime()), "")
+        : policy.waitEnd.compute(context, input, now);
   }
 
   private void require(boolean applies, String option, String expected) {
@@ -436,6 +459,10 @@ public final class Step<I, R> {
     UndoCall<I, R> undo = compensation;
     BiPredicate<StepContext, P> condition =
         (c, outer) -> isSelected(context.apply(c), input.apply(c, outer));
+    StepPolicy<P> options = policy.copy(lock, isConditional() ? condition : null);
+    if (policy.waitEnd != null) {
+      options.waitEnd = (c, outer, now) -> expiry(context.apply(c), input.apply(c, outer), now);
+    }
     return new Step<>(
         newName,
         kind,
@@ -444,7 +471,7 @@ public final class Step<I, R> {
         undo == null
             ? null
             : (c, outer, result) -> undo.run(context.apply(c), input.apply(c, outer), result),
-        policy.copy(lock, isConditional() ? condition : null));
+        options);
   }
 
   /** Returns the step's name, which identifies it in the log and is unique within a saga. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeouts the number of its waits for a signal that have timed out
  * @param items the encoded items of a {@code forEach}
  * @param names its names before migrations
+ * @param choice the options of a {@code firstOf} that has begun to wait
  */
 record StepFlow(
     @Nullable Boolean isSelected,
@@ -20,35 +21,40 @@ record StepFlow(
     byte @Nullable [] signal,
     int timeouts,
     @Nullable List<byte[]> items,
-    StepNames names) {
+    StepNames names,
+    SagaFact.@Nullable Choosing choice) {
 
-  static final StepFlow NONE = new StepFlow(null, null, null, 0, null, StepNames.NONE);
+  static final StepFlow NONE = new StepFlow(null, null, null, 0, null, StepNames.NONE, null);
 
   boolean isSkipped() {
     return isSelected != null && !isSelected;
   }
 
   StepFlow selected(boolean value) {
-    return new StepFlow(value, until, signal, timeouts, items, names);
+    return new StepFlow(value, until, signal, timeouts, items, names, choice);
   }
 
   StepFlow waitingUntil(@Nullable Instant value) {
-    return new StepFlow(isSelected, value, signal, timeouts, items, names);
+    return new StepFlow(isSelected, value, signal, timeouts, items, names, choice);
   }
 
   StepFlow signaled(byte[] value) {
-    return new StepFlow(isSelected, until, value, timeouts, items, names);
+    return new StepFlow(isSelected, until, value, timeouts, items, names, choice);
   }
 
   StepFlow timedOut() {
-    return new StepFlow(isSelected, null, signal, timeouts + 1, items, names);
+    return new StepFlow(isSelected, null, signal, timeouts + 1, items, names, choice);
   }
 
   StepFlow withItems(List<byte[]> value) {
-    return new StepFlow(isSelected, until, signal, timeouts, value, names);
+    return new StepFlow(isSelected, until, signal, timeouts, value, names, choice);
   }
 
   StepFlow with(StepNames value) {
-    return new StepFlow(isSelected, until, signal, timeouts, items, value);
+    return new StepFlow(isSelected, until, signal, timeouts, items, value, choice);
+  }
+
+  StepFlow with(SagaFact.Choosing value) {
+    return new StepFlow(isSelected, until, signal, timeouts, items, names, value);
   }
 }

@@ -40,6 +40,12 @@ final class StepPolicy<I> {
   byte @Nullable [] fallback;
   @Nullable BiPredicate<StepContext, I> condition;
   @Nullable ForEach<I, ?> list;
+
+  /** Replaces {@link #waitTime} if the end of the wait is computed. */
+  @Nullable WaitEnd<I> waitEnd;
+
+  @Nullable Choice choice;
+  int parallelism = 1;
   @Nullable Class<I> inputType;
 
   private StepPolicy(Retry retry) {
@@ -58,6 +64,7 @@ final class StepPolicy<I> {
   StepPolicy<I> copy() {
     StepPolicy<I> copy = copy(lock, condition);
     copy.list = list;
+    copy.waitEnd = waitEnd;
     copy.inputType = inputType;
     return copy;
   }
@@ -75,6 +82,8 @@ final class StepPolicy<I> {
     copy.refusals = refusals;
     copy.slots = slots;
     copy.role = role;
+    copy.choice = choice;
+    copy.parallelism = parallelism;
     copy.waitTime = waitTime;
     copy.fallback = fallback;
     copy.condition = otherCondition;

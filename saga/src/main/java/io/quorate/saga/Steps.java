@@ -7,6 +7,10 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.codec.PayloadException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,6 +150,86 @@ public final class Steps<I> {
   public <R> Step<I, R> await(String name, Codec<R> codec, Duration timeout) {
     return typed(Step.<I, R>passive(name, StepKind.COMPENSATABLE, codec, StepRole.AWAIT))
         .waiting("timeout", timeout);
+  }
+
+  /**
+   * Creates a step that awaits a signal for 3,650 days, typically as an option of {@link #firstOf}.
+   */
+  public <R> Step<I, R> await(String name, Class<R> result) {
+    return await(name, result, Step.DURABLE_WAIT_MAX);
+  }
+
+  /**
+   * Creates a step that awaits a signal, with a timeout that is computed like the time of {@link
+   * #sleepUntil}.
+   */
+  public <R> Step<I, R> awaitFor(
+      String name, Class<R> result, BiFunction<StepContext, I, Duration> timeout) {
+    return awaitFor(name, Codec.of(result), timeout);
+  }
+
+  /** Creates a step like the other {@code awaitFor} method, with a custom codec for its result. */
+  public <R> Step<I, R> awaitFor(
+      String name, Codec<R> codec, BiFunction<StepContext, I, Duration> timeout) {
+    return computedWait(name, codec, StepRole.AWAIT, WaitEnd.after(timeout));
+  }
+
+  /**
+   * Creates a step that awaits a signal until a time that is computed like that of {@link
+   * #sleepUntil}.
+   */
+  public <R> Step<I, R> awaitUntil(
+      String name, Class<R> result, BiFunction<StepContext, I, Instant> time) {
+    return awaitUntil(name, Codec.of(result), time);
+  }
+
+  /**
+   * Creates a step like the other {@code awaitUntil} method, with a custom codec for its result.
+   */
+  public <R> Step<I, R> awaitUntil(
+      String name, Codec<R> codec, BiFunction<StepContext, I, Instant> time) {
+    return computedWait(name, codec, StepRole.AWAIT, WaitEnd.at(time));
+  }
+
+  /**
+   * Creates a durable timer that ends at a computed time. The time is computed when the saga
+   * reaches the step, and is then stored.
+   *
+   * @param time reads the input and earlier results, and must not block. A time in the past ends
+   *     the wait immediately. If it throws, or returns null or a time more than 3,650 days ahead,
+   *     the saga is parked
+   */
+  public Step<I, Void> sleepUntil(String name, BiFunction<StepContext, I, Instant> time) {
+    return computedWait(name, Codec.nothing(), StepRole.SLEEP, WaitEnd.at(time));
+  }
+
+  /** Creates a durable timer whose length is computed like the time of {@link #sleepUntil}. */
+  public Step<I, Void> sleepFor(String name, BiFunction<StepContext, I, Duration> duration) {
+    return computedWait(name, Codec.nothing(), StepRole.SLEEP, WaitEnd.after(duration));
+  }
+
+  private <R> Step<I, R> computedWait(String name, Codec<R> codec, StepRole role, WaitEnd<I> end) {
+    return typed(Step.<I, R>passive(name, StepKind.COMPENSATABLE, codec, role))
+        .with(copy -> copy.waitEnd = end);
+  }
+
+  /**
+   * Creates a step that waits for the first of several signals and timers. Send its signals to this
+   * step, as {@link Winner#of}; once one option has won, the others are refused.
+   *
+   * <p>If no signal arrives, the option that expires first decides, and the first listed on a tie.
+   * A timer wins, as does a signal with a {@linkplain Step#orElse default value}. Any other signal
+   * makes this step time out like an {@link #await}.
+   *
+   * @param options 2 to 100 signals and timers, which are not added to the saga themselves
+   */
+  @SafeVarargs
+  public final Step<I, Winner> firstOf(String name, Step<I, ?>... options) {
+    List<Step<I, ?>> all = new ArrayList<>();
+    for (Step<I, ?> option : options) {
+      all.add(requireNonNull(option, "option"));
+    }
+    return typed(Choice.step(name, all));
   }
 
   /**

@@ -152,7 +152,9 @@ abstract class LongRunning extends Running {
             getClass().getClassLoader(),
             new Class<?>[] {TransactionLog.class},
             (self, method, arguments) -> {
-              historyReads.addAndGet(method.getName().equals("read") ? 1 : 0);
+              // The inventory at start-up reads a file log's records, but loads no saga.
+              boolean isInventory = Thread.currentThread().getName().equals("quorate-inventory");
+              historyReads.addAndGet(method.getName().equals("read") && !isInventory ? 1 : 0);
               return DatabaseLink.invoke(log, method, arguments);
             });
   }

@@ -8,7 +8,9 @@ import io.quorate.testkit.crash.CrashPoints;
 import io.quorate.testkit.crash.CrashReport;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -109,5 +111,40 @@ class LongRunningCrashTest extends LongRunning {
         "undone");
 
     assertThat(calls).containsOnly("42");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void parallel_items_of_a_computed_list(Durability durability) {
+    assertEnds(
+        points(
+                SagaDefinition.named("order", 1, String.class)
+                    .forEachComputed(
+                        "line", (c, input) -> List.of("a", "b", "c"), hold.parallelism(2))
+                    .then(pay)
+                    .durability(durability)
+                    .build())
+            .faultsMax(1),
+        "done",
+        "undone");
+  }
+
+  @Test
+  void a_choice_whose_winner_selects_the_next_step() {
+    var expired = steps.sleepFor("expired", (c, input) -> Duration.ofDays(input.length()));
+    var decision = steps.firstOf("decision", approval, expired);
+    var note = steps.pivot("note", (c, input) -> calls.add(c.result(decision).name()));
+    Set<String> winners = new HashSet<>();
+    Runnable oneWinner =
+        () -> {
+          assertThat(Set.copyOf(calls)).hasSizeLessThan(2);
+          winners.addAll(calls);
+        };
+    assertEnds(
+        points(saga(1, decision, note))
+            .performing(calls::clear, oneWinner)
+            .receiving("decision", decision.codec().encode(Winner.of(approval, "yes"))),
+        "done");
+    assertThat(winners).containsOnly("approval", "expired");
   }
 }

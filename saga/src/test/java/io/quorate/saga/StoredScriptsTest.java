@@ -19,7 +19,7 @@ class StoredScriptsTest {
   @Test
   void a_script_replays_with_the_recorded_trace() {
     assertThat(points.replay("v1:2=1,4=1,7=1,8=7,10=12,16=13,20=14").hash())
-        .isEqualTo("bb525d782e966e64");
+        .isEqualTo("8592d57ba6532d86");
     assertThat(points.replay("v1:2=4,6=8,7=13,8=1,15=1,19=1,21=14,26=1").hash())
         .isEqualTo("c418c1e3bb8aca27");
   }

@@ -1,13 +1,16 @@
 package io.quorate.core.internal.tx;
 
+import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.search.TxSummary;
+import io.quorate.core.tx.search.VersionUsage;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Runs searches on one log. Thread-safe. */
 public interface LogSearch {
@@ -17,6 +20,14 @@ public interface LogSearch {
 
   /** Returns the number of transactions in each status that occurs. */
   Map<TxHead.Status, Long> countByStatus();
+
+  /** Reports each unfinished transaction as a usage of one, unless its first record is corrupt. */
+  void forEachUnfinished(Consumer<VersionUsage> action);
+
+  /** Returns the scan for the coordinator that holds the whole log; only a database has one. */
+  default Optional<DueScan> dueScan(Epoch holder) {
+    return Optional.empty();
+  }
 
   /** Returns the earliest due time of an unowned transaction; only a database reports one. */
   default Optional<Instant> earliestDue() {

@@ -43,6 +43,12 @@ public interface Membership {
    */
   Poll poll(Filter filter) throws FencedException;
 
+  /** Returns the scan for more due transactions than a poll returns. */
+  DueScan dueScan();
+
+  /** Returns those of these transactions that are unfinished and belong to no other member. */
+  List<Candidate> claimable(Collection<TxId> transactions);
+
   /** Returns the due transactions that the log attributes to this member. */
   List<Held> held();
 
@@ -74,7 +80,7 @@ public interface Membership {
    * Restricts the transactions that a poll returns.
    *
    * @param limit the maximum number of due transactions; 0 or more
-   * @param unknownProtocols definitions that this member cannot run
+   * @param unknownProtocols definitions whose requests this member leaves to others
    * @param skipped transactions that this member has failed to load
    */
   record Filter(int limit, Collection<ProtocolId> unknownProtocols, Collection<TxId> skipped) {}

@@ -1,6 +1,9 @@
 package io.quorate.core.internal.tx;
 
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogRecord;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -15,4 +18,10 @@ public interface SignalTarget<S> {
 
   /** Returns the model for crash tests, or empty if every branch is an unconditional call. */
   Optional<MessageModel<S>> simulation();
+
+  /** Encodes the request that gives a waiting step another end time. */
+  byte[] moveTimer(String branch, Instant until, String by, String why, Instant now);
+
+  /** Returns the record that ends a saga of any definition as abandoned. */
+  LogRecord abandon(List<LogRecord> history, String by, String why, Instant now);
 }

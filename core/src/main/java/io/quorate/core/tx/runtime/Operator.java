@@ -4,12 +4,15 @@ import io.quorate.core.internal.tx.admin.CommandTarget;
 import io.quorate.core.internal.tx.admin.OperatorCommands;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.TxHead;
+import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.Standing;
 import io.quorate.core.tx.search.TransactionSearch;
 import io.quorate.core.tx.search.TxQuery;
 import io.quorate.core.tx.search.TxSummary;
+import io.quorate.core.tx.search.VersionUsage;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -150,5 +153,56 @@ public final class Operator implements CommandTarget {
   @Override
   public Standing cancel(TxId tx, String by, String why) {
     return commands.cancel(tx, by, why);
+  }
+
+  /** Counts the unfinished transactions by version; see {@link TransactionSearch#inventory}. */
+  public List<VersionUsage> inventory() {
+    return search().inventory();
+  }
+
+  /** Returns whether this coordinator has this version of a definition, or a migration from it. */
+  public boolean canRun(ProtocolId definition) {
+    return commands.canRun(definition);
+  }
+
+  /**
+   * Retries, one at a time, the parked branches of all transactions that match a search. It skips
+   * the same branches as {@link #resolveAll}, and transactions that this coordinator cannot run.
+   *
+   * @param query its status filter is replaced by {@code PARKED}
+   * @return the number of transactions retried
+   * @throws RuntimeException in the same cases as {@link #resolve}; earlier retries remain in
+   *     effect
+   */
+  public int retryAll(TxQuery query, String by, String why) {
+    return commands.retryAll(query, by, why);
+  }
+
+  /**
+   * Moves the end of a saga step's current wait: a timer, or the timeout for a signal or reply. The
+   * saga's deadline does not move.
+   *
+   * @param until at most 3,650 days ahead; a time in the past ends the wait immediately
+   * @throws RequestRefusedException if the step is not waiting, or its timeout for a signal has
+   *     passed
+   * @throws RuntimeException in the same cases as {@link #resolve}
+   */
+  @Override
+  public Standing moveTimer(TxId tx, String branch, Instant until, String by, String why) {
+    return commands.moveTimer(tx, branch, until, by, why);
+  }
+
+  /**
+   * Ends a saga whose definition is gone, without calling any participant, and releases its
+   * semantic locks. Its outcome becomes a {@code Hazard} that lists the steps to check by hand.
+   * This cannot be reversed, so first make sure that no other replica has the definition.
+   *
+   * @throws io.quorate.core.tx.machine.ResolutionRefusedException if this coordinator can run the
+   *     saga, another replica is running it, or it has ended
+   * @throws RuntimeException in the same cases as {@link #resolve}
+   */
+  @Override
+  public Standing abandon(TxId tx, String by, String why) {
+    return commands.abandon(tx, by, why);
   }
 }

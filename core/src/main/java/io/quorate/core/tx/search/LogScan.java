@@ -1,5 +1,6 @@
 package io.quorate.core.tx.search;
 
+import io.quorate.core.internal.tx.CurrentVersion;
 import io.quorate.core.internal.tx.LogSearch;
 import io.quorate.core.internal.tx.SearchCriteria;
 import io.quorate.core.internal.tx.SearchCriteria.Position;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +60,26 @@ record LogScan(TransactionLog log) implements LogSearch {
           return true;
         });
     return counts;
+  }
+
+  @Override
+  public void forEachUnfinished(Consumer<VersionUsage> action) {
+    visitWhile(
+        Set.of(TxHead.Status.OPEN, TxHead.Status.PARKED),
+        null,
+        head -> {
+          List<LogRecord> history = log.read(head.tx());
+          if (!history.isEmpty()
+              && LogSearch.summary(head, history.getFirst().body()).definition() != null) {
+            action.accept(
+                new VersionUsage(
+                    CurrentVersion.of(history),
+                    1,
+                    head.status() == TxHead.Status.PARKED ? 1 : 0,
+                    head.startedAt()));
+          }
+          return true;
+        });
   }
 
   private void visitWhile(

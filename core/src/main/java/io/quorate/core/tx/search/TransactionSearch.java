@@ -7,11 +7,14 @@ import io.quorate.core.internal.tx.SharedLog;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
+import io.quorate.core.tx.machine.ProtocolId;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Finds the sagas, TCC transactions and two-phase commits in a log. It only reads, and needs
@@ -69,5 +72,22 @@ public final class TransactionSearch {
     }
     counts.putAll(search.countByStatus());
     return Collections.unmodifiableMap(counts);
+  }
+
+  /**
+   * Counts the unfinished transactions by definition and current version, ordered by family, name
+   * and version. A version that is absent can be removed once no instance starts it any more.
+   *
+   * <p>It reads every unfinished transaction, in pages rather than from one snapshot. A waiting
+   * saga counts under its old version until it is next loaded and migrated.
+   */
+  public List<VersionUsage> inventory() {
+    Map<ProtocolId, VersionUsage> usage =
+        new TreeMap<>(
+            Comparator.comparing(ProtocolId::family)
+                .thenComparing(ProtocolId::name)
+                .thenComparingInt(ProtocolId::version));
+    search.forEachUnfinished(one -> usage.merge(one.definition(), one, VersionUsage::plus));
+    return List.copyOf(usage.values());
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.sagasim.log;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.DueScan;
 import io.quorate.core.internal.tx.Membership;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -102,7 +104,7 @@ final class SimMembership implements Membership {
             .due(session.now())
             .filter(row -> !tables.members.containsKey(row.holder()))
             .map(TxRow::candidate)
-            .filter(candidate -> passes(filter, candidate))
+            .filter(candidate -> !filter.skipped().contains(candidate.tx()))
             .limit(filter.limit())
             .toList();
     Poll poll = new Poll(peers, due, new ArrayList<>(), new TreeMap<>());
@@ -126,6 +128,25 @@ final class SimMembership implements Membership {
     return !filter.skipped().contains(candidate.tx())
         && (candidate.protocol() == null
             || !filter.unknownProtocols().contains(candidate.protocol()));
+  }
+
+  @Override
+  public DueScan dueScan() {
+    throw new UnsupportedOperationException("a scenario has too few sagas for a backlog");
+  }
+
+  @Override
+  public List<Candidate> claimable(Collection<TxId> transactions) {
+    return session.query(
+        "claimable",
+        tables ->
+            transactions.stream()
+                .map(tables.transactions::get)
+                .filter(Objects::nonNull)
+                .filter(row -> row.status() != TxHead.Status.ENDED)
+                .filter(row -> row.holder() == number || !tables.members.containsKey(row.holder()))
+                .map(TxRow::candidate)
+                .toList());
   }
 
   @Override

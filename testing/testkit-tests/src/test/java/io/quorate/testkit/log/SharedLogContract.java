@@ -260,7 +260,9 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
     assertThat(first.poll(new Filter(1, older, List.of())).due())
         .extracting(Candidate::protocol)
         .containsExactly(protocol);
-    assertThat(first.poll(new Filter(1, List.of(protocol), List.of())).due()).isEmpty();
+    assertThat(first.claimable(List.of(ID)))
+        .extracting(Candidate::protocol)
+        .containsExactly(protocol);
     assertThat(first.poll(new Filter(1, List.of(), List.of(ID))).due()).isEmpty();
   }
 
@@ -281,7 +283,8 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
 
     assertThat(newer.due()).extracting(Candidate::protocol).containsExactly(order(3));
     assertThat(newer.requests().getFirst().target().protocol()).isEqualTo(order(3));
-    assertThat(older.due()).isEmpty();
+    assertThat(older.due()).as("the member filters these itself").isEqualTo(newer.due());
+    assertThat(second.claimable(List.of(ID))).isEqualTo(newer.due());
     assertThat(older.requests()).isEmpty();
   }
 

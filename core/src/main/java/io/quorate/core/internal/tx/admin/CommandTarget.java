@@ -4,6 +4,7 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.Standing;
 import io.quorate.core.tx.runtime.TransactionView;
+import java.time.Instant;
 import java.util.Optional;
 
 /** The part of the public {@code Operator} that a {@link Command} runs on. */
@@ -22,4 +23,10 @@ public interface CommandTarget {
 
   /** Requests a rollback, which has no effect after the point of no return. */
   Standing cancel(TxId tx, String by, String why);
+
+  /** Gives a waiting saga step another end time. */
+  Standing moveTimer(TxId tx, String branch, Instant until, String by, String why);
+
+  /** Ends a saga whose definition is gone. */
+  Standing abandon(TxId tx, String by, String why);
 }

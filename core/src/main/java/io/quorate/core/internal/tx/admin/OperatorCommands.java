@@ -4,14 +4,18 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.AuditText;
+import io.quorate.core.internal.tx.CurrentVersion;
 import io.quorate.core.internal.tx.SignalTarget;
 import io.quorate.core.internal.tx.engine.Engine;
+import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.Decision;
 import io.quorate.core.tx.machine.Input;
+import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.machine.Recovery;
 import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.ResolutionRefusedException;
@@ -22,6 +26,9 @@ import io.quorate.core.tx.runtime.ParkedBranch;
 import io.quorate.core.tx.runtime.SetAsideTransaction;
 import io.quorate.core.tx.runtime.TransactionView;
 import io.quorate.core.tx.search.TransactionSearch;
+import io.quorate.core.tx.search.TxQuery;
+import io.quorate.core.tx.search.TxSummary;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -122,22 +129,21 @@ public final class OperatorCommands {
     requireNonNull(value, "value");
     requireNonNull(branch, "branch");
     AuditText.require(by, why, Resolution.TEXT_LENGTH_MAX);
-    TransactionProtocol<?> protocol = protocolOf(tx);
-    if (!(protocol instanceof SignalTarget<?> target)) {
-      throw new RequestRefusedException(
-          "transaction %s: %s (expected: a saga)".formatted(tx, protocol.id()));
-    }
-    target.signal(tx, branch, value, by, why);
+    asSaga(tx, protocolOf(tx)).signal(tx, branch, value, by, why);
     return engine.get().views().standing(tx, log().read(tx));
   }
 
-  private TransactionProtocol<?> protocolOf(TxId tx) {
+  private List<LogRecord> historyOf(TxId tx) {
     List<LogRecord> history = log().read(requireNonNull(tx, "tx"));
     if (history.isEmpty()) {
       throw new IllegalArgumentException("transaction " + tx + " is not known to this log");
     }
+    return history;
+  }
+
+  private TransactionProtocol<?> protocolOf(TxId tx) {
     try {
-      return engine.get().views().reader(history);
+      return engine.get().views().reader(historyOf(tx));
     } catch (UnreadableHistoryException unreadable) {
       throw new IllegalStateException(
           "transaction " + tx + " cannot be loaded: " + unreadable.getMessage(), unreadable);
@@ -198,5 +204,88 @@ public final class OperatorCommands {
     AuditText.requireNotBlank(by, why);
     String reason = why + " (by " + by + ")";
     return scheduler.join(engine.get().dispatch(tx, now -> new Input.Cancel(reason, now)));
+  }
+
+  /** Implements {@code Operator.canRun}. */
+  public boolean canRun(ProtocolId definition) {
+    return engine.get().protocols().reads(requireNonNull(definition, "definition"));
+  }
+
+  /** Implements {@code Operator.retryAll}. */
+  public int retryAll(TxQuery query, String by, String why) {
+    AuditText.require(by, why, Resolution.TEXT_LENGTH_MAX);
+    TxQuery parked = query.statuses(Set.of(TxHead.Status.PARKED));
+    int retried = 0;
+    for (var page = search().find(parked, LIMIT_MAX);
+        !page.isEmpty();
+        page = search().find(parked.after(page.getLast()), LIMIT_MAX)) {
+      for (TxSummary match : page) {
+        boolean isRetried = false;
+        for (ParkedBranch each : parkedBranches(match.head())) {
+          isRetried |=
+              fits(each.tx(), new Resolution(each.branch(), Resolution.Action.RETRY, by, why));
+        }
+        retried += isRetried ? 1 : 0;
+      }
+    }
+    return retried;
+  }
+
+  /** Implements {@code Operator.moveTimer}. */
+  public Standing moveTimer(TxId tx, String branch, Instant until, String by, String why) {
+    requireNonNull(branch, "branch");
+    requireNonNull(until, "until");
+    AuditText.require(by, why, Resolution.TEXT_LENGTH_MAX);
+    byte[] request = asSaga(tx, protocolOf(tx)).moveTimer(branch, until, by, why, log.now());
+    return scheduler.join(engine.get().dispatch(tx, now -> new Input.Request(request, now)));
+  }
+
+  /** Implements {@code Operator.abandon}. */
+  public Standing abandon(TxId tx, String by, String why) {
+    AuditText.require(by, why, Resolution.TEXT_LENGTH_MAX);
+    SignalTarget<?> sagas = asSaga(tx, engine.get().protocols().all().iterator().next());
+    requireUnloadable(tx, historyOf(tx));
+    return scheduler.join(
+        engine
+            .get()
+            .endUnloaded(
+                tx,
+                history -> {
+                  requireUnloadable(tx, history);
+                  return sagas.abandon(history, by, why, log.now());
+                }));
+  }
+
+  private void requireUnloadable(TxId tx, List<LogRecord> history) {
+    if (history.getLast().kind() == LogRecord.Kind.END) {
+      throw new ResolutionRefusedException(
+          "transaction " + tx + " has ended; there is nothing left to decide");
+    }
+    if (canLoad(history)) {
+      throw new ResolutionRefusedException(
+          "transaction %s: this coordinator can run %s (expected: a saga whose definition is gone; cancel or resolve it instead)"
+              .formatted(tx, CurrentVersion.of(history)));
+    }
+  }
+
+  private boolean canLoad(List<LogRecord> history) {
+    try {
+      engine
+          .get()
+          .views()
+          .reader(history)
+          .standing(new Recovery(history, Epoch.NONE, log.now(), true));
+      return true;
+    } catch (UnreadableHistoryException unreadable) {
+      return false;
+    }
+  }
+
+  private static SignalTarget<?> asSaga(TxId tx, TransactionProtocol<?> protocol) {
+    if (protocol instanceof SignalTarget<?> saga) {
+      return saga;
+    }
+    throw new RequestRefusedException(
+        "transaction %s: %s (expected: a saga)".formatted(tx, protocol.id()));
   }
 }

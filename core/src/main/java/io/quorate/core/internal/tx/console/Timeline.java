@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The graph and history of a transaction, as far as its records show them.
  *
  * @param version the version of the definition that it follows, after any migration
- * @param course {@code RUNNING}, {@code UNDOING}, {@code DONE} or {@code UNDONE}
+ * @param course {@code RUNNING}, {@code UNDOING}, {@code DONE}, {@code UNDONE} or {@code ABANDONED}
  * @param reason the reason for the rollback; otherwise empty
  * @param nodes its steps or branches, each after its prerequisites
  * @param events in the order of the log
@@ -38,7 +38,8 @@ public record Timeline(
     UNDONE,
     PARKED,
     CONFLICT,
-    UNREADABLE
+    UNREADABLE,
+    ABANDONED
   }
 
   /** An operator's action. The first four are resolutions, and have the same names. */
@@ -86,6 +87,9 @@ public record Timeline(
   /** Returns the state of the whole transaction. */
   public State state() {
     State step = current().map(Node::state).orElse(course);
+    if (course == State.ABANDONED) {
+      return course;
+    }
     return course == State.RUNNING || step == State.PARKED || step == State.CONFLICT
         ? step
         : course;

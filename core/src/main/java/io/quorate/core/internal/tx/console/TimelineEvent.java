@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param attempt the number of the attempt; 0 if it does not apply
  * @param detail an error or a reason; may be empty
  * @param by the operator's name; empty for other events
- * @param at the time of the event, which most records do not store
+ * @param at the time of the event, if its record stores one
  * @param until the end of the wait or backoff that the event starts
  * @param payload the application's data; may be empty
  */
@@ -56,7 +56,9 @@ public record TimelineEvent(
     TAKE_AS_UNDONE,
     UNDO,
     ENDED_DONE,
-    ENDED_UNDONE
+    ENDED_UNDONE,
+    MOVE_TIMER,
+    ABANDON
   }
 
   /** Returns an event without details. */

@@ -3,7 +3,9 @@ package io.quorate.core.internal.tx.engine;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.log.TransactionLogException;
 import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.Standing;
@@ -14,6 +16,7 @@ import io.quorate.core.tx.runtime.OverloadedException;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.core.tx.runtime.RuntimePort;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -30,6 +33,7 @@ public final class Engine {
   public record Setup(
       TransactionLog log, RuntimeConfig config, Protocols protocols, OutcomeWaiters waiters) {}
 
+  private final TransactionLog log;
   private final RuntimeConfig config;
   private final Protocols protocols;
   private final OutcomeWaiters waiters;
@@ -59,7 +63,7 @@ public final class Engine {
       Views views,
       Function<Engine, Ownership> newOwnership,
       Consumer<CoordinatorStoppedException> onStop) {
-    TransactionLog log = setup.log();
+    this.log = setup.log();
     this.config = setup.config();
     this.protocols = setup.protocols();
     this.waiters = setup.waiters();
@@ -150,6 +154,37 @@ public final class Engine {
   /** Returns how many more transactions fit into memory; negative above the limit. */
   public int freeCapacity() {
     return config.liveMax() - live.size();
+  }
+
+  /** Returns whether nine tenths of the capacity are in use. */
+  public boolean isMemoryLow() {
+    return freeCapacity() <= config.liveMax() / 10;
+  }
+
+  /**
+   * Ends a transaction that this engine cannot run, by appending a record without loading it.
+   *
+   * @param end returns the last record for a history, or throws to refuse
+   */
+  public CompletableFuture<Standing> endUnloaded(
+      TxId tx, Function<List<LogRecord>, LogRecord> end) {
+    lifecycle.requireRunning();
+    return ownership.whileOwning(
+        tx,
+        token -> {
+          try {
+            collaborators.writer().append(token, List.of(end.apply(log.read(tx))));
+          } catch (TransactionLogException refused) {
+            throw RequestDispatcher.requestFailure(tx, refused);
+          }
+          Standing standing = views.standing(tx, log.read(tx));
+          quarantine.forget(tx);
+          if (standing.outcome() instanceof Outcome.Hazard<byte[]> hazard) {
+            events.onHazard(hazard);
+          }
+          events.onOutcome(tx, standing.outcome(), null);
+          return standing;
+        });
   }
 
   /** Lets the calls in flight finish, stops, and waits for background work. Idempotent. */

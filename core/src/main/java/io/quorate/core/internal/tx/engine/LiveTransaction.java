@@ -221,7 +221,7 @@ public final class LiveTransaction<S> {
    *
    * @param result receives either the standing after the input or the failure
    */
-  void request(
+  public void request(
       Function<Instant, Input> input,
       BiConsumer<@Nullable Standing, @Nullable RuntimeException> result,
       Runnable ifEvicted) {

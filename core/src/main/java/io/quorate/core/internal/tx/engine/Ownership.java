@@ -70,6 +70,13 @@ public interface Ownership {
    */
   void retryLater(TxId tx);
 
+  /**
+   * Runs an action with the epoch under which it may append to a transaction that is not in memory.
+   */
+  default CompletableFuture<Standing> whileOwning(TxId tx, Function<Epoch, Standing> action) {
+    return CompletableFuture.completedFuture(epochForNew()).thenApply(action);
+  }
+
   /** Reports that a transaction has left memory, for any reason. */
   void onEvicted(LiveTransaction<?> transaction);
 }

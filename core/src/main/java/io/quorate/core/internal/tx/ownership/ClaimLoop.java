@@ -26,8 +26,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -61,6 +64,13 @@ final class ClaimLoop implements Ownership {
   private final BackgroundLoop loop;
 
   /**
+   * Completing one of these futures runs an action of {@link #whileOwning} on the completing
+   * thread.
+   */
+  private final Queue<Map.Entry<TxId, CompletableFuture<TxId>>> tasks =
+      new ConcurrentLinkedQueue<>();
+
+  /**
    * When to look for stranded transactions: after a failure, and once per lease for late commits.
    */
   private volatile long auditAtNanos;
@@ -92,7 +102,8 @@ final class ClaimLoop implements Ownership {
             this::runOnce,
             this::onFailure);
     claims = new Claims(log, config, engine, port, membership, isPinned, loop::nudge);
-    sender = new RequestSender(log, config, engine.views(), lifecycle, port, membership);
+    sender =
+        new RequestSender(log, config, engine.views(), lifecycle, port, membership, loop::nudge);
     detector = new FailureDetector(interval);
   }
 
@@ -113,6 +124,7 @@ final class ClaimLoop implements Ownership {
 
   private void onFailure(Throwable failure, boolean isFirst) {
     detector.reset();
+    failTasks(failure);
     auditAtNanos = ticker.nanos();
     health.onFailure(HealthReporter.Part.RECOVERY, failure);
     logger.debug("replica poll failed", failure);
@@ -125,8 +137,13 @@ final class ClaimLoop implements Ownership {
         auditAtNanos = ticker.nanos();
       }
     }
+    // Selected first, so that the evictions which preceded these requests are released in time.
+    RequestSender.Batch requests = sender.nextBatch();
     claims.respondAndRelease();
+    claims.claimForRequests(requests.transactions(), requests::deliverTo);
+    requests.forwardRest();
     sender.write();
+    runTasks();
     Membership.Poll poll = claims.poll();
     poll.responses().forEach(sender::onResponse);
     for (Membership.Peer peer : detector.observe(poll.peers(), ticker.nanos())) {
@@ -143,6 +160,7 @@ final class ClaimLoop implements Ownership {
 
   @Override
   public void nudge() {
+    claims.expectStarts();
     loop.nudge();
   }
 
@@ -151,6 +169,7 @@ final class ClaimLoop implements Ownership {
     if (lifecycle.isStopped()) {
       loop.close();
       sender.abandonAllIfStopped();
+      Optional.ofNullable(lifecycle.stopCause()).ifPresent(this::failTasks);
     }
   }
 
@@ -187,8 +206,30 @@ final class ClaimLoop implements Ownership {
       return false;
     }
     sender.add(head, input.apply(log.now()), result);
-    nudge();
+    loop.nudge();
     return true;
+  }
+
+  @Override
+  public CompletableFuture<Standing> whileOwning(TxId tx, Function<Epoch, Standing> action) {
+    CompletableFuture<TxId> turn = new CompletableFuture<>();
+    CompletableFuture<Standing> result = turn.thenApply(id -> claims.whileOwning(id, action));
+    tasks.add(Map.entry(tx, turn));
+    loop.nudge();
+    Optional.ofNullable(lifecycle.stopCause()).ifPresent(this::failTasks);
+    return result;
+  }
+
+  private void runTasks() {
+    for (var task = tasks.poll(); task != null; task = tasks.poll()) {
+      task.getValue().complete(task.getKey());
+    }
+  }
+
+  private void failTasks(Throwable cause) {
+    for (var task = tasks.poll(); task != null; task = tasks.poll()) {
+      task.getValue().completeExceptionally(cause);
+    }
   }
 
   @Override

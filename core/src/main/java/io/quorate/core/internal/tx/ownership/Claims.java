@@ -14,24 +14,30 @@ import io.quorate.core.internal.tx.engine.Quarantine;
 import io.quorate.core.internal.tx.engine.ResumePoint;
 import io.quorate.core.internal.tx.engine.TransactionEvents;
 import io.quorate.core.internal.tx.engine.Views;
+import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.machine.ResolutionRefusedException;
+import io.quorate.core.tx.machine.Standing;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.core.tx.runtime.RuntimePort;
 import io.quorate.core.tx.runtime.SetAsideTransaction;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 
@@ -43,7 +49,7 @@ import org.slf4j.Logger;
 final class Claims {
 
   /** Keeps the result of a claim small enough to be sent without waiting for the client. */
-  private static final int BATCH_MAX = 256;
+  static final int BATCH_MAX = 256;
 
   private final TransactionLog log;
   private final RuntimeConfig config;
@@ -58,6 +64,7 @@ final class Claims {
   private final Membership membership;
   private final RequestReceiver receiver;
   private final RecoverySlots slots;
+  private final DueQueues queues;
   private final Predicate<TxId> isPinned;
   private final Set<ProtocolId> unknownProtocols = new HashSet<>();
   private final Map<TxId, Held> releases = new ConcurrentHashMap<>();
@@ -81,6 +88,7 @@ final class Claims {
       Membership membership,
       Predicate<TxId> isPinned,
       Runnable nudge) {
+    queues = new DueQueues(log::now, config.pollInterval(), this::isLoadable);
     this.log = log;
     this.config = config;
     this.engine = engine;
@@ -118,6 +126,7 @@ final class Claims {
   /** Claims commit one after another, so a backlog is claimed in at least half-full batches. */
   private void nudgeIfWorthwhile() {
     if (hasBacklog
+        && !engine.isMemoryLow()
         && 2 * capacity()
             >= Math.min(BATCH_MAX, Math.min(config.recoveriesMax(), config.liveMax()))) {
       nudge.run();
@@ -177,10 +186,15 @@ final class Claims {
             .map(SetAsideTransaction::tx)
             .filter(tx -> !retried.contains(tx))
             .toList();
-    int limit = capacity();
+    int limit = queues.isPaging() ? 0 : DueQueues.FEW;
     Membership.Poll poll = membership.poll(new Membership.Filter(limit, unknownProtocols, skipped));
     Map<TxId, Candidate> wanted = new LinkedHashMap<>();
-    poll.due().stream().filter(this::canRun).forEach(due -> wanted.put(due.tx(), due));
+    if (poll.due().size() < limit) {
+      queues.replace(poll.due());
+    } else {
+      queues.read(membership.dueScan());
+    }
+    queues.take(capacity(), engine.isMemoryLow()).forEach(due -> wanted.put(due.tx(), due));
     for (Message message : poll.requests()) {
       if (receiver.isNew(message) && !deliverWithoutClaim(message) && canRun(message.target())) {
         wanted.put(message.target().tx(), message.target());
@@ -195,7 +209,7 @@ final class Claims {
     if (!wanted.isEmpty() && !isDraining) {
       membership.claim(wanted.values()).forEach(claim -> resume(claim, poll.requests()));
     }
-    hasBacklog = poll.due().size() == limit && !isDraining;
+    hasBacklog = queues.hasMore(false) && !isDraining;
     for (TxId tx : retried) {
       if (!hasBacklog && !wanted.containsKey(tx) && retries.remove(tx)) {
         quarantine.forget(tx); // Another replica has continued it.
@@ -203,6 +217,56 @@ final class Claims {
     }
     nudgeIfWorthwhile();
     return poll;
+  }
+
+  /** Makes the next poll look for new starts, even behind a backlog. */
+  void expectStarts() {
+    queues.nudge();
+  }
+
+  /**
+   * Claims the transactions for which this replica's own callers have requests, unless another
+   * replica owns them.
+   *
+   * @param deliver receives each transaction that is now in memory, in time to queue jobs before it
+   *     becomes idle
+   */
+  void claimForRequests(Set<TxId> transactions, Consumer<LiveTransaction<?>> deliver) {
+    if (transactions.isEmpty() || !engine.lifecycle().isRunning()) {
+      return;
+    }
+    List<Candidate> unowned = new ArrayList<>();
+    for (Candidate candidate : membership.claimable(transactions)) {
+      if (candidate.holder() == membership.epoch().number()) {
+        Optional.ofNullable(table.get(candidate.tx())).ifPresent(deliver);
+      } else if (isLoadable(candidate)) {
+        unowned.add(candidate);
+      }
+    }
+    if (!unowned.isEmpty()) {
+      membership.claim(unowned).forEach(claim -> resume(claim, () -> {}, deliver));
+    }
+  }
+
+  /** Implements {@code Ownership.whileOwning}. */
+  Standing whileOwning(TxId tx, Function<Epoch, Standing> action) {
+    List<Candidate> unowned = membership.claimable(Set.of(tx));
+    List<Claim> won = unowned.isEmpty() ? List.of() : membership.claim(unowned);
+    if (won.isEmpty()) {
+      throw new ResolutionRefusedException(
+          "transaction " + tx + ": another replica is running it, or has finished it");
+    }
+    Claim claim = won.getFirst();
+    try {
+      return action.apply(claim.epoch());
+    } finally {
+      releases.put(tx, new Held(tx, claim.epoch().number(), !claim.afterCrash()));
+    }
+  }
+
+  private boolean isLoadable(Candidate candidate) {
+    return canRun(candidate)
+        && (!quarantine.contains(candidate.tx()) || retries.contains(candidate.tx()));
   }
 
   private boolean canRun(Candidate candidate) {
@@ -252,20 +316,26 @@ final class Claims {
 
   private void resume(Claim claim, List<Message> requests) {
     TxId tx = claim.tx();
-    retries.remove(tx);
     List<Message> messages =
         requests.stream().filter(each -> each.target().tx().equals(tx)).toList();
+    resume(
+        claim,
+        messages.isEmpty() && slots.free() > 0 ? slots.acquire() : () -> {},
+        live -> messages.forEach(message -> receiver.deliver(message, live)));
+  }
+
+  private void resume(Claim claim, Runnable onIdle, Consumer<LiveTransaction<?>> onLoaded) {
+    TxId tx = claim.tx();
+    retries.remove(tx);
     try {
       // Reading a damaged history again throws the exception that describes the damage.
       List<LogRecord> history = claim.history().isEmpty() ? log.read(tx) : claim.history();
       TransactionProtocol<?> protocol = views.reader(history);
       ResumePoint point =
           new ResumePoint(history, claim.epoch(), claim.afterCrash(), claim.isSuspect());
-      Runnable onIdle = messages.isEmpty() && slots.free() > 0 ? slots.acquire() : () -> {};
-      admit(
-          engine.resuming(protocol, point, onIdle),
-          live -> messages.forEach(message -> receiver.deliver(message, live)));
+      admit(engine.resuming(protocol, point, onIdle), onLoaded);
     } catch (Throwable unreadable) {
+      onIdle.run();
       events.onFailure(tx, unreadable);
       releases.put(tx, new Held(tx, claim.epoch().number(), !claim.afterCrash()));
     }

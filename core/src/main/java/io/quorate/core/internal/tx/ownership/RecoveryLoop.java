@@ -2,6 +2,9 @@ package io.quorate.core.internal.tx.ownership;
 
 import io.quorate.core.internal.concurrent.BackgroundLoop;
 import io.quorate.core.internal.concurrent.Scheduler;
+import io.quorate.core.internal.tx.DueScan;
+import io.quorate.core.internal.tx.Membership;
+import io.quorate.core.internal.tx.SharedLog;
 import io.quorate.core.internal.tx.engine.Engine;
 import io.quorate.core.internal.tx.engine.LiveTransaction;
 import io.quorate.core.internal.tx.engine.Loggers;
@@ -56,6 +59,8 @@ public final class RecoveryLoop implements Ownership {
   private final TransactionLoader loader;
   private final Logger logger;
   private final BackgroundLoop loop;
+  private final DueQueues queues;
+  private @Nullable DueScan scan;
   private volatile boolean awaitsCapacity;
 
   /**
@@ -77,6 +82,7 @@ public final class RecoveryLoop implements Ownership {
     slots = new RecoverySlots(port, config.recoveriesMax(), () -> {});
     loader = new TransactionLoader(log, engine, shared);
     logger = Loggers.recovery(port);
+    queues = new DueQueues(log::now, config.pollInterval(), due -> !isKnown(due.tx()));
     loop =
         new BackgroundLoop(
             "quorate-recovery-" + epoch.number(),
@@ -102,6 +108,7 @@ public final class RecoveryLoop implements Ownership {
 
   @Override
   public void nudge() {
+    queues.nudge();
     loop.nudge();
   }
 
@@ -193,34 +200,59 @@ public final class RecoveryLoop implements Ownership {
       adopt();
       adopts = false;
     }
-    for (TxId tx : List.copyOf(retries)) {
+    int batch = config.recoveriesMax();
+    List<TxId> retried = retries.stream().limit(batch).toList();
+    for (TxId tx : retried) {
       if (!awaitCapacity()) {
         return false;
       }
       retryIfScheduled(tx);
     }
-    int limit = config.recoveriesMax() * 4;
-    int limitMax = limit;
-    for (Engine member : shared.members()) {
-      limitMax += member.quarantine().sizeMax() + retriesOf(member).size() + member.live().size();
+    List<TxHead> due = log.due(epoch, DueQueues.FEW);
+    if (due.size() < DueQueues.FEW) {
+      scan = null;
+      queues.replace(List.of());
+      resumeAll(due);
+      return retried.size() == batch;
     }
-    for (; ; ) {
-      List<TxHead> due = log.due(epoch, limit);
-      int resumed = resumeAll(due);
-      boolean more = due.size() == limit;
-      if (resumed > 0 || !more || limit >= limitMax) {
-        return resumed > 0 && more;
+    if (scan == null) {
+      scan = newScan();
+    }
+    queues.read(scan);
+    for (Membership.Candidate next : queues.take(batch, engine.isMemoryLow())) {
+      if (awaitCapacity()) {
+        resume(next.tx(), null);
       }
-      // All of these are in progress or skipped: further due transactions come after them.
-      limit = Math.min(limitMax, 2 * limit);
     }
+    return retried.size() == batch || queues.hasMore(engine.isMemoryLow());
+  }
+
+  private DueScan newScan() {
+    return log.unwrapped() instanceof SharedLog database
+        ? database.search().dueScan(epoch).orElseGet(this::listedScan)
+        : listedScan();
+  }
+
+  private DueScan listedScan() {
+    return new ListedDueScan(
+        log,
+        epoch,
+        scheduler.ticker(),
+        () ->
+            shared.members().stream()
+                .mapToInt(
+                    member ->
+                        member.quarantine().sizeMax()
+                            + retriesOf(member).size()
+                            + member.live().size())
+                .sum());
   }
 
   private void adopt() throws FencedException {
     Set<TxHead.Status> open = Set.of(TxHead.Status.OPEN);
     List<TxHead> page = log.list(open, null, PAGE_SIZE);
     while (!page.isEmpty()) {
-      int unused = resumeAll(page.stream().filter(head -> head.due() == null).toList());
+      resumeAll(page.stream().filter(head -> head.due() == null).toList());
       page = log.list(open, page.getLast().tx(), PAGE_SIZE);
     }
   }
@@ -245,18 +277,12 @@ public final class RecoveryLoop implements Ownership {
     }
   }
 
-  private int resumeAll(List<TxHead> due) throws FencedException {
-    int resumed = 0;
+  private void resumeAll(List<TxHead> due) throws FencedException {
     for (TxHead head : due) {
-      if (loop.isClosed()) {
-        return 0;
-      }
       if (!isKnown(head.tx()) && awaitCapacity()) {
         resume(head.tx(), head);
-        resumed++;
       }
     }
-    return resumed;
   }
 
   /** Loads a transaction, or skips it, so that its failure does not affect the next one. */

@@ -1,7 +1,10 @@
 package io.quorate.core.internal.tx.ownership;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.core.internal.tx.Membership;
 import io.quorate.core.internal.tx.engine.Lifecycle;
+import io.quorate.core.internal.tx.engine.LiveTransaction;
 import io.quorate.core.internal.tx.engine.Views;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.TxId;
@@ -15,6 +18,10 @@ import io.quorate.core.tx.runtime.OverloadedException;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.core.tx.runtime.RuntimePort;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -26,8 +33,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Sends requests for transactions that are not in this replica's memory, and completes their
- * callers. Any thread may add a request; only the claim loop accesses the database.
+ * Delivers the requests for transactions that are not in this replica's memory, and completes their
+ * callers. If this replica can claim the transaction, the request goes straight to it; otherwise it
+ * goes through the inbox. Any thread may add a request; only the claim loop accesses the database.
  */
 final class RequestSender {
   private record Outgoing(TxId tx, byte[] body, CompletableFuture<Standing> result) {}
@@ -41,6 +49,8 @@ final class RequestSender {
   private final Duration timeout;
   private final AtomicLong lastId = new AtomicLong();
   private final Map<Long, Outgoing> open = new ConcurrentHashMap<>();
+  private final Runnable nudge;
+  private final Queue<Long> unrouted = new ConcurrentLinkedQueue<>();
   private final Queue<Long> unsent = new ConcurrentLinkedQueue<>();
   private final Set<Long> finished = ConcurrentHashMap.newKeySet();
 
@@ -50,7 +60,9 @@ final class RequestSender {
       Views views,
       Lifecycle lifecycle,
       RuntimePort port,
-      Membership membership) {
+      Membership membership,
+      Runnable nudge) {
+    this.nudge = nudge;
     this.log = log;
     this.config = config;
     this.views = views;
@@ -72,7 +84,7 @@ final class RequestSender {
         id,
         new Outgoing(
             head.tx(), InboxCodec.encode(new InboxCodec.Request(head.seq(), input)), result));
-    unsent.add(id);
+    unrouted.add(id);
     Timers.Timer timer =
         port.after(
             timeout,
@@ -85,6 +97,79 @@ final class RequestSender {
                             + " (expected: a running replica that can load it)")));
     var unused = result.whenComplete((standing, failure) -> timer.cancel());
     abandonAllIfStopped();
+  }
+
+  /**
+   * Returns the oldest new requests. They stay new until {@link Batch#forwardRest}, in case the
+   * turn fails.
+   */
+  Batch nextBatch() {
+    return new Batch(unrouted.stream().limit(Claims.BATCH_MAX).toList());
+  }
+
+  /** New requests, by transaction. */
+  final class Batch {
+    private final Map<TxId, List<Long>> byTransaction = new LinkedHashMap<>();
+
+    private Batch(List<Long> ids) {
+      for (Long id : ids) {
+        Outgoing request = open.get(id);
+        if (request == null) {
+          unrouted.remove(id);
+        } else {
+          byTransaction.computeIfAbsent(request.tx(), first -> new ArrayList<>()).add(id);
+        }
+      }
+    }
+
+    Set<TxId> transactions() {
+      return new LinkedHashSet<>(byTransaction.keySet());
+    }
+
+    void deliverTo(LiveTransaction<?> target) {
+      for (Long id : byTransaction.getOrDefault(target.tx(), List.of())) {
+        if (unrouted.remove(id)) {
+          deliver(id, target);
+        }
+      }
+    }
+
+    /**
+     * Puts those that were not delivered into the inbox. Removal from the queue decides between the
+     * two.
+     */
+    void forwardRest() {
+      byTransaction.values().stream()
+          .flatMap(List::stream)
+          .filter(unrouted::remove)
+          .forEach(unsent::add);
+      if (!unrouted.isEmpty()) {
+        nudge.run();
+      }
+    }
+  }
+
+  private void deliver(long id, LiveTransaction<?> target) {
+    Outgoing request = open.get(id);
+    if (request == null) {
+      return;
+    }
+    target.request(
+        now -> InboxCodec.decode(request.body(), now).input(),
+        (standing, failure) ->
+            complete(
+                id,
+                tx -> {
+                  if (failure != null) {
+                    throw failure;
+                  }
+                  return requireNonNull(standing);
+                }),
+        () -> {
+          // It was not applied, and another release may be able to load the transaction.
+          unsent.add(id);
+          nudge.run();
+        });
   }
 
   /** Inserts new requests and deletes finished ones. */
@@ -133,6 +218,10 @@ final class RequestSender {
 
   private void finish(long id, Function<TxId, Standing> standing) {
     finished.add(id);
+    complete(id, standing);
+  }
+
+  private void complete(long id, Function<TxId, Standing> standing) {
     Outgoing request = open.remove(id);
     if (request != null) {
       port.execute(

@@ -1,9 +1,11 @@
 package io.quorate.core.tx.log.jdbc;
 
+import io.quorate.core.internal.tx.DueScan;
 import io.quorate.core.tx.internal.SqlScript;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -196,5 +198,27 @@ interface Dialect {
    */
   default String definition(int bytes) {
     return bodyStart(bytes);
+  }
+
+  /**
+   * Makes the current transaction read pages in the order of an index, even if statistics are
+   * outdated.
+   */
+  default void beginIndexScan(Connection connection) throws SQLException {}
+
+  /** Returns the condition that a head is at or after a position, and adds its parameters. */
+  default String dueFrom(DueScan.Position first, List<Object> parameters) {
+    Collections.addAll(parameters, first.due(), first.due(), first.tx());
+    return "due >= ? and (due > ? or tx >= ?)";
+  }
+
+  /**
+   * Returns a condition for at least the next {@code limit} unfinished heads by ID, and adds its
+   * parameters.
+   */
+  default String unfinishedAfter(
+      TableNames names, String shard, String after, int limit, List<Object> parameters) {
+    parameters.add(after);
+    return "status <> 2 and tx > ?";
   }
 }

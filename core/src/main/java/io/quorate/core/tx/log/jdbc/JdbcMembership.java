@@ -2,6 +2,7 @@ package io.quorate.core.tx.log.jdbc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.DueScan;
 import io.quorate.core.internal.tx.Membership;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
@@ -29,6 +30,8 @@ final class JdbcMembership implements Membership {
   private final Dialect dialect;
   private final PollQuery poll;
   private final ClaimQueries claims;
+  private final VersionedHeads heads;
+  private final String isUnowned;
   private final String inbox;
   private final String isMember;
   private final RewindGuard guard;
@@ -56,6 +59,8 @@ final class JdbcMembership implements Membership {
     poll = new PollQuery(shard, tables, member, clock);
     claims = new ClaimQueries(shard, names, tables, member);
     inbox = names.inbox();
+    heads = new VersionedHeads(shard, names);
+    isUnowned = "held not in (select number from " + names.member() + " where shard = ?)";
     isMember = MemberTable.isMember(names);
     newest = new AtomicReference<>(epoch);
   }
@@ -85,6 +90,24 @@ final class JdbcMembership implements Membership {
     }
     observe(new Epoch(epoch.owner(), result.newest()));
     return result.poll();
+  }
+
+  @Override
+  public DueScan dueScan() {
+    return new JdbcDueScan(database, heads, isUnowned, shard);
+  }
+
+  @Override
+  public List<Candidate> claimable(Collection<TxId> transactions) {
+    List<Object> values = new ArrayList<>(List.of(shard, member.number()));
+    String condition =
+        "status <> 2 and ("
+            + isUnowned
+            + " or held = ?) and "
+            + dialect.oneOf("tx", LogTables.ids(transactions), values);
+    return database.attempt("poll", on -> heads.query(on, "primary", condition, values)).stream()
+        .flatMap(row -> row.candidate().stream())
+        .toList();
   }
 
   @Override

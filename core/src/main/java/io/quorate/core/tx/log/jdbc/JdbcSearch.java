@@ -1,13 +1,16 @@
 package io.quorate.core.tx.log.jdbc;
 
+import io.quorate.core.internal.tx.DueScan;
 import io.quorate.core.internal.tx.LogSearch;
 import io.quorate.core.internal.tx.SearchCriteria;
 import io.quorate.core.internal.tx.SearchCriteria.Position;
 import io.quorate.core.internal.tx.StoredTags;
+import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.search.TxSummary;
+import io.quorate.core.tx.search.VersionUsage;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -17,12 +20,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The search of a JDBC log: runs a {@link SearchPlan} and loads its matches. */
 final class JdbcSearch implements LogSearch {
 
   /** Bounds the record bodies that are in memory at a time. */
   private static final int LOADED_MAX = 500;
+
+  /** Keeps each statement of an inventory far below the network timeout. */
+  private static final int COUNTED_MAX = 2_000;
 
   private final String shard;
   private final TableNames names;
@@ -145,6 +152,43 @@ final class JdbcSearch implements LogSearch {
             .formatted(names.head(), dialect.limit(1));
     Statements.RowMapper<Instant> due = row -> Columns.instant(row.getBigDecimal(1));
     return run(connection -> Statements.query(connection, sql, due, shard).stream().findFirst());
+  }
+
+  @Override
+  public Optional<DueScan> dueScan(Epoch holder) {
+    return Optional.of(
+        new JdbcDueScan(database, new VersionedHeads(shard, names), "held < ?", holder.number()));
+  }
+
+  @Override
+  public void forEachUnfinished(Consumer<VersionUsage> action) {
+    // One pass over both statuses, so that a transaction which is parked or retried meanwhile
+    // counts once.
+    for (var page = unfinished("");
+        !page.isEmpty();
+        page = page.size() < COUNTED_MAX ? List.of() : unfinished(page.getLast().tx())) {
+      for (VersionedHeads.Row row : page) {
+        if (row.definition() != null) {
+          action.accept(
+              new VersionUsage(
+                  row.definition(), 1, row.isParked() ? 1 : 0, Columns.instant(row.started())));
+        }
+      }
+    }
+  }
+
+  private List<VersionedHeads.Row> unfinished(String after) {
+    List<Object> values = new ArrayList<>();
+    String condition =
+        dialect.unfinishedAfter(names, shard, after, COUNTED_MAX, values)
+            + " order by tx "
+            + dialect.limit(COUNTED_MAX);
+    return database.submit(
+        "inventory",
+        connection -> {
+          dialect.beginIndexScan(connection);
+          return new VersionedHeads(shard, names).query(connection, "primary", condition, values);
+        });
   }
 
   private <T> T run(Database.Work<T> work) {

@@ -238,4 +238,18 @@ record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSnapshots
   public String indexOrder(String constants, String column) {
     return column;
   }
+
+  /** Without partial indexes, each status is a range of its own. */
+  @Override
+  public String unfinishedAfter(
+      TableNames names, String shard, String after, int limit, List<Object> parameters) {
+    Collections.addAll(parameters, shard, 0, after, shard, 1, after);
+    String range =
+        "(select tx from "
+            + indexed(names.head(), "head_status")
+            + " where shard = ? and status = ? and tx > ? order by tx limit "
+            + limit
+            + ")";
+    return "tx in (select tx from (" + range + " union all " + range + ") next_ids)";
+  }
 }

@@ -13,11 +13,10 @@ record MySqlPoll(String shard, TableNames names) {
       throws SQLException {
     String protocol = protocol();
     List<Object> filter = new ArrayList<>();
-    String runnable =
-        "not (%s or %s)"
-            .formatted(
-                names.dialect().oneOf("h.tx", wanted.skipped(), filter),
-                names.dialect().oneOf("coalesce(" + protocol + ", '')", wanted.unknown(), filter));
+    List<Object> definitions = new ArrayList<>();
+    String isSkipped = names.dialect().oneOf("h.tx", wanted.skipped(), filter);
+    String isUnknown =
+        names.dialect().oneOf("coalesce(" + protocol + ", '')", wanted.unknown(), definitions);
     String sql =
         """
         with members as (select number, owner, lease, renewals from %2$s where shard = ?)
@@ -29,12 +28,12 @@ record MySqlPoll(String shard, TableNames names) {
         union all (
           select 'due', tx, held, epoch, null, %5$s, 0, 0, 0, null from %3$s h force index (head_due)
           where shard = ? and status = 0 and due <= ? and held not in (select number from members)
-            and %6$s order by due, tx limit ?)
+            and not (%6$s) order by due, tx limit ?)
         union all (
           select 'request', h.tx, held, epoch, null, %5$s, status = 2, sender, id, request
           from %4$s i straight_join %3$s h force index (primary) on h.shard = i.shard and h.tx = i.tx
           where i.shard = ? and response is null
-            and held not in (select number from members where number <> ?) and %6$s
+            and held not in (select number from members where number <> ?) and not (%6$s or %9$s)
           order by id limit ?)
         union all select 'response', tx, 0, 0, null, null, 0, sender, id, response from %4$s
           where shard = ? and sender = ? and response is not null
@@ -45,14 +44,16 @@ record MySqlPoll(String shard, TableNames names) {
                 names.head(),
                 names.inbox(),
                 protocol,
-                runnable,
+                isSkipped,
                 MySqlDialect.NOW,
-                names.dialect().server());
+                names.dialect().server(),
+                isUnknown);
     long self = wanted.member().number();
     List<Object> parameters = new ArrayList<>(List.of(shard, shard, shard, wanted.now()));
     parameters.addAll(filter);
     Collections.addAll(parameters, wanted.limit(), shard, self);
     parameters.addAll(filter);
+    parameters.addAll(definitions);
     Collections.addAll(parameters, ReplicaTables.REQUESTS_MAX, shard, self);
     Statements.forEach(connection, sql, rows, parameters.toArray());
   }

@@ -1,9 +1,11 @@
 package io.quorate.core.tx.log.jdbc;
 
+import io.quorate.core.internal.tx.DueScan;
 import io.quorate.core.tx.internal.SqlScript;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -150,5 +152,19 @@ final class PostgresDialect implements Dialect {
             : "with written as (" + insert + " returning shard) " + TagRows.after("written", names);
     Statements.update(
         connection, sql, Stream.concat(values.stream(), tags.parameters().stream()).toArray());
+  }
+
+  @Override
+  public void beginIndexScan(Connection connection) throws SQLException {
+    Statements.exists(
+        connection,
+        "select set_config('enable_sort', 'off', true), set_config('enable_seqscan', 'off', true),"
+            + " set_config('jit', 'off', true)");
+  }
+
+  @Override
+  public String dueFrom(DueScan.Position first, List<Object> parameters) {
+    Collections.addAll(parameters, first.due(), first.tx());
+    return "(due, tx) >= (?, ?)";
   }
 }

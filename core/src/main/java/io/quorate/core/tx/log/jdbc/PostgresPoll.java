@@ -21,11 +21,9 @@ final class PostgresPoll {
   static String sql(TableNames names) {
     return """
     with members as (select number, owner, lease, renewals from %2$s where shard = ?),
-    runnable as not materialized (
+    unskipped as not materialized (
       select * from (select h.*, (%4$s) as protocol from %3$s h) h
-      where shard = ? and tx not in (select unnest(?)) and not coalesce((
-        select true from unnest(?) as other where substring(protocol for length(other)) = other
-        limit 1), false))
+      where shard = ? and tx not in (select unnest(?)))
     select 'group' as kind, owner::text collate "C" as name, number, renewals as counter,
       extract(epoch from clock_timestamp())::numeric as seconds, null::bytea as protocol,
       false as ended, 0::int8 as sender, (clock * 1000)::int8 as id, convert_to(%7$s, 'UTF8') as body
@@ -34,14 +32,16 @@ final class PostgresPoll {
     union all
     select 'member', owner, number, renewals, lease, null, false, 0, 0, null from members
     union all (
-      select 'due', tx, held, epoch, null, protocol, false, 0, 0, null from runnable
+      select 'due', tx, held, epoch, null, protocol, false, 0, 0, null from unskipped
       where status = 0 and due <= ? and held not in (select number from members)
       order by due, tx limit ?)
     union all (
       select 'request', h.tx, held, epoch, null, protocol, status = 2, sender, id, request
-      from %5$s i, lateral (select * from runnable where tx = i.tx limit 1) h
+      from %5$s i, lateral (select * from unskipped where tx = i.tx limit 1) h
       where i.shard = ? and response is null
         and held not in (select number from members where number <> ?)
+            and not coalesce((select true from unnest(?) as other
+              where substring(protocol for length(other)) = other limit 1), false)
       order by id limit %6$s)
     union all
     select 'response', tx, 0, 0, null, null, false, sender, id, response from %5$s

@@ -234,12 +234,12 @@ final class PostgresReplicas implements ReplicaTables {
         shard,
         shard,
         wanted.skipped(),
-        wanted.unknown(),
         shard,
         wanted.now(),
         wanted.limit(),
         shard,
         self,
+        wanted.unknown(),
         shard,
         self);
   }

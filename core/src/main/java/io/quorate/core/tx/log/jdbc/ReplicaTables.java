@@ -28,8 +28,8 @@ interface ReplicaTables {
   record Claimed(TxId tx, long token, long previousOwner, boolean wasClaimedBefore) {}
 
   /**
-   * The filter of a poll: up to {@code limit} due transactions, without these IDs and encoded
-   * definitions.
+   * The filter of a poll: up to {@code limit} due transactions, without the skipped IDs, and no
+   * requests for the encoded unknown definitions.
    */
   record Wanted(Member member, String[] skipped, byte[][] unknown, BigDecimal now, int limit) {}
 

@@ -1,0 +1,100 @@
+package io.quorate.core.internal.tx.ownership;
+
+import io.quorate.core.internal.tx.CurrentVersion;
+import io.quorate.core.internal.tx.DueScan;
+import io.quorate.core.internal.tx.Membership;
+import io.quorate.core.time.Ticker;
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.FencedException;
+import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.log.TxHead;
+import io.quorate.core.tx.machine.ProtocolId;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+
+/** The scan of a log that can only list its most overdue transactions. Not thread-safe. */
+final class ListedDueScan implements DueScan {
+  /** Bounds the memory of the list. Later transactions move up as earlier ones finish. */
+  private static final int LISTED_MAX = 100_000;
+
+  /** Listing takes at most one part in this many of the time. */
+  private static final int IDLE_FACTOR = 10;
+
+  private final TransactionLog log;
+  private final Epoch epoch;
+  private final Ticker ticker;
+  private final IntSupplier skipped;
+  private final NavigableMap<Position, TxId> listed = new TreeMap<>();
+  private final Map<TxId, Optional<ProtocolId>> definitions = new HashMap<>();
+  private long staleAtNanos;
+
+  /**
+   * Creates a scan whose list is longer by the number of due transactions that its caller skips.
+   */
+  ListedDueScan(TransactionLog log, Epoch epoch, Ticker ticker, IntSupplier skipped) {
+    this.log = log;
+    this.epoch = epoch;
+    this.ticker = ticker;
+    this.skipped = skipped;
+    staleAtNanos = ticker.nanos();
+  }
+
+  @Override
+  public Page from(Position first, Instant now, int limit) throws FencedException {
+    listIfStale();
+    return page(listed.tailMap(first, true), limit);
+  }
+
+  @Override
+  public Page latest(Instant now, int limit) throws FencedException {
+    listIfStale();
+    return page(listed.descendingMap(), limit);
+  }
+
+  private void listIfStale() throws FencedException {
+    long startNanos = ticker.nanos();
+    if (startNanos - staleAtNanos >= 0) {
+      listed.clear();
+      for (TxHead head : log.due(epoch, LISTED_MAX + skipped.getAsInt())) {
+        listed.put(
+            Position.of(
+                Objects.requireNonNullElse(head.due(), head.changedAt()), head.tx().value()),
+            head.tx());
+      }
+      definitions.keySet().retainAll(new HashSet<>(listed.values()));
+      staleAtNanos = startNanos + IDLE_FACTOR * (ticker.nanos() - startNanos);
+    }
+  }
+
+  private Page page(Map<Position, TxId> rows, int limit) throws FencedException {
+    NavigableMap<Position, Membership.Candidate> due = new TreeMap<>();
+    for (var row : rows.entrySet()) {
+      TxId tx = row.getValue();
+      Optional<ProtocolId> definition =
+          definitions.containsKey(tx) ? definitions.get(tx) : definition(tx);
+      definitions.put(tx, definition);
+      due.put(row.getKey(), new Membership.Candidate(tx, definition.orElse(null), 0, 0, false));
+      if (due.size() == limit) {
+        return new Page(due, row.getKey());
+      }
+    }
+    return new Page(due, null);
+  }
+
+  private Optional<ProtocolId> definition(TxId tx) throws FencedException {
+    try {
+      return Optional.of(CurrentVersion.of(log.read(tx)));
+    } catch (RuntimeException reportedWhenLoaded) {
+      log.due(epoch, 1); // Throws if the whole log is unavailable.
+      return Optional.empty();
+    }
+  }
+}

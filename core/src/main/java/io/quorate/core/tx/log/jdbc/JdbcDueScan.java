@@ -1,0 +1,51 @@
+package io.quorate.core.tx.log.jdbc;
+
+import io.quorate.core.internal.tx.DueScan;
+import io.quorate.core.internal.tx.Membership;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Pages through the index of due times.
+ *
+ * @param isUnowned a condition on the column {@code held}, with one parameter
+ */
+record JdbcDueScan(Database database, VersionedHeads heads, String isUnowned, Object parameter)
+    implements DueScan {
+
+  @Override
+  public Page from(Position first, Instant now, int limit) {
+    List<Object> values = new ArrayList<>(List.of(parameter, Columns.seconds(now)));
+    return page(
+        "and " + heads.names().dialect().dueFrom(first, values) + " order by due, tx ",
+        values,
+        limit);
+  }
+
+  @Override
+  public Page latest(Instant now, int limit) {
+    return page("order by due desc, tx desc ", List.of(parameter, Columns.seconds(now)), limit);
+  }
+
+  private Page page(String range, List<Object> values, int limit) {
+    Dialect dialect = heads.names().dialect();
+    String condition =
+        "status = 0 and " + isUnowned + " and due <= ? " + range + dialect.limit(limit);
+    List<VersionedHeads.Row> rows =
+        database.submit(
+            "due",
+            connection -> {
+              dialect.beginIndexScan(connection);
+              return heads.query(connection, "head_due", condition, values);
+            });
+    TreeMap<Position, Membership.Candidate> due = new TreeMap<>();
+    rows.forEach(row -> row.candidate().ifPresent(candidate -> due.put(position(row), candidate)));
+    return new Page(due, rows.size() < limit ? null : position(rows.getLast()));
+  }
+
+  private static Position position(VersionedHeads.Row row) {
+    return new Position(row.due(), row.tx());
+  }
+}
