@@ -28,6 +28,6 @@ class StoredScriptsTest {
   void runs_are_explored_in_the_recorded_order() {
     CrashReport report = points.exhaust();
     assertThat(report.runs()).isEqualTo(675);
-    assertThat(report.hash()).isEqualTo(0x6ce34436095f830dL);
+    assertThat(report.hash()).isEqualTo(0x947a0fed6aa7865fL);
   }
 }

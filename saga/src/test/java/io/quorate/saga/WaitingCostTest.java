@@ -61,7 +61,7 @@ class WaitingCostTest extends LongRunning {
   }
 
   private TxId nextId() {
-    return new TxId("order/" + ids.incrementAndGet());
+    return new TxId("new/" + ids.incrementAndGet());
   }
 
   private static double millisSince(long nanos) {
