@@ -51,7 +51,9 @@ final class OtlpExport implements OpenTelemetry, AutoCloseable {
         : resource;
   }
 
-  /** Without an exporter, spans must not be created: upstreams would get a parent nobody has. */
+  /**
+   * Disables tracing without an exporter; upstream spans would otherwise refer to a missing parent.
+   */
   @Override
   public TracerProvider getTracerProvider() {
     return signals.traces() ? sdk.getTracerProvider() : TracerProvider.noop();

@@ -92,8 +92,8 @@ final class TrainingRun {
 
   private static String byJson(InetSocketAddress address) throws IOException {
     URI health = URI.create("http://127.0.0.1:" + address.getPort() + "/health");
-    try (InputStream answer = health.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
-      return new String(answer.readAllBytes(), UTF_8);
+    try (InputStream response = health.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+      return new String(response.readAllBytes(), UTF_8);
     }
   }
 }

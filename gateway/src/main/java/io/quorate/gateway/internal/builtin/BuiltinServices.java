@@ -56,7 +56,9 @@ public final class BuiltinServices {
     table.add(file.getServices().getFirst(), backend, List.of());
   }
 
-  /** Sets the services whose health clients may ask for. */
+  /**
+   * Sets the service names that the health service recognizes.
+   */
   public void serve(Set<String> services) {
     health.serve(services);
   }

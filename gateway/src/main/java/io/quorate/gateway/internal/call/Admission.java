@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the guard of a service whether a call is made, and keeps what the client sends until it is
- * known.
+ * Runs a route's access control before the upstream call starts. If the check is asynchronous, the request body is buffered until it completes and then replayed to the {@link Relay}.
  */
 final class Admission implements Exchange.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
@@ -24,10 +23,10 @@ final class Admission implements Exchange.Listener {
   private final ClientProtocol client;
   private final Target target;
   private final RequestMemory memory;
-  private final Queue<ByteBuf> waiting = new ArrayDeque<>();
-  private final BufferBudget.Share waitingBytes;
+  private final Queue<ByteBuf> buffered = new ArrayDeque<>();
+  private final BufferBudget.Share bufferedBytes;
   private boolean isComplete;
-  private boolean isGone;
+  private boolean isCancelled;
   private Exchange.@Nullable Listener next;
 
   private Admission(Exchange exchange, ClientProtocol client, Target target, RequestMemory memory) {
@@ -35,11 +34,13 @@ final class Admission implements Exchange.Listener {
     this.client = client;
     this.target = target;
     this.memory = memory;
-    this.waitingBytes = exchange.buffers().new Share();
+    this.bufferedBytes = exchange.buffers().new Share();
   }
 
-  /** Makes a call, or refuses it. */
-  static Exchange.Listener ask(
+  /**
+   * Checks access, then starts the upstream call or rejects the request.
+   */
+  static Exchange.Listener admit(
       Exchange exchange, ClientProtocol client, Target target, RequestMemory memory) {
     exchange.routed(target.route());
     exchange.calls(target.label());
@@ -50,21 +51,21 @@ final class Admission implements Exchange.Listener {
     } catch (StatusRuntimeException e) {
       return admission.refuse(e);
     }
-    CompletableFuture<Void> pass = target.backend().guard().check(exchange, headers);
-    if (pass.isDone()) {
-      return admission.begin(headers, pass);
+    CompletableFuture<Void> accessCheck = target.backend().guard().check(exchange, headers);
+    if (accessCheck.isDone()) {
+      return admission.begin(headers, accessCheck);
     }
     var unused =
-        pass.whenCompleteAsync(
-            (done, problem) -> admission.goOn(headers, pass), exchange.eventLoop());
+        accessCheck.whenCompleteAsync(
+            (done, problem) -> admission.onCheckComplete(headers, accessCheck), exchange.eventLoop());
     return admission;
   }
 
-  private Exchange.Listener begin(Metadata headers, CompletableFuture<Void> pass) {
-    if (!pass.isCompletedExceptionally()) {
+  private Exchange.Listener begin(Metadata headers, CompletableFuture<Void> accessCheck) {
+    if (!accessCheck.isCompletedExceptionally()) {
       return Relay.start(exchange, client, target, headers, memory);
     }
-    Throwable problem = pass.exceptionNow();
+    Throwable problem = accessCheck.exceptionNow();
     if (problem instanceof StatusRuntimeException refusal) {
       return refuse(refusal);
     }
@@ -78,30 +79,30 @@ final class Admission implements Exchange.Listener {
     return Exchange.Listener.ANSWERED;
   }
 
-  private void goOn(Metadata headers, CompletableFuture<Void> pass) {
-    if (isGone) {
+  private void onCheckComplete(Metadata headers, CompletableFuture<Void> accessCheck) {
+    if (isCancelled) {
       return;
     }
-    Exchange.Listener begun = begin(headers, pass);
-    // More can arrive while this is passed on: it waits for its turn.
-    for (ByteBuf data = waiting.poll(); data != null; data = waiting.poll()) {
-      begun.onData(data);
+    Exchange.Listener listener = begin(headers, accessCheck);
+    // Data that arrives during the replay is queued too, which preserves its order.
+    for (ByteBuf data = buffered.poll(); data != null; data = buffered.poll()) {
+      listener.onData(data);
       data.release();
     }
-    waitingBytes.set(0);
-    next = begun;
-    if (isGone) {
-      begun.onCancel();
+    bufferedBytes.set(0);
+    next = listener;
+    if (isCancelled) {
+      listener.onCancel();
     } else if (isComplete) {
-      begun.onEnd();
+      listener.onEnd();
     }
   }
 
   @Override
   public void onData(ByteBuf data) {
     if (next == null) {
-      waiting.add(data.retain());
-      waitingBytes.add(data.readableBytes());
+      buffered.add(data.retain());
+      bufferedBytes.add(data.readableBytes());
     } else {
       next.onData(data);
     }
@@ -117,13 +118,13 @@ final class Admission implements Exchange.Listener {
 
   @Override
   public void onCancel() {
-    isGone = true;
+    isCancelled = true;
     if (next != null) {
       next.onCancel();
     }
-    waiting.forEach(ByteBuf::release);
-    waiting.clear();
-    waitingBytes.set(0);
+    buffered.forEach(ByteBuf::release);
+    buffered.clear();
+    bufferedBytes.set(0);
   }
 
   @Override

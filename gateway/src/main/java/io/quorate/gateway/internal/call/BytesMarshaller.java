@@ -10,7 +10,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
-/** Messages as they are on the wire. */
+/**
+ * Passes serialized gRPC messages through as byte arrays, without parsing them.
+ */
 enum BytesMarshaller implements MethodDescriptor.Marshaller<byte[]> {
   INSTANCE;
 

@@ -11,17 +11,14 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges one gRPC call to the {@link BufferBudget}. Confined to the call's event loop. Its methods
- * throw {@code UNAVAILABLE} if the budget is exhausted.
- *
- * <p>A service can always send a whole window ahead, and a message is forwarded only when it is
- * complete, so back-pressure cannot make either smaller. A call therefore reserves both while its
- * response flows. It returns them when it is quiet, so that idle streams cost nothing.
+ * Charges one gRPC call to the {@link BufferBudget}. Confined to the call's event loop. Its methods throw {@code UNAVAILABLE} if the budget is exhausted.
+ * 
+ * <p>An upstream may always send a full flow-control window, and a message is forwarded only when it is complete, so back-pressure cannot reduce either amount. A call therefore reserves both while it receives response data. It releases the reservation once it is idle, so that idle streams do not use up the budget.
  */
 final class CallBuffers {
   private static final int SMALL_BYTES = 16 << 10;
   private static final int UNTRACKED_BYTES = 4 << 10;
-  private static final Duration QUIET = Duration.ofSeconds(3);
+  private static final Duration RELEASE_AFTER_IDLE = Duration.ofSeconds(3);
 
   private final Exchange exchange;
   private final BufferBudget budget;
@@ -29,7 +26,7 @@ final class CallBuffers {
   private final int windowBytes;
   private final BufferBudget.Share request;
   private final BufferBudget.Share response;
-  private @Nullable IdleTimer quiet;
+  private @Nullable IdleTimer idleTimer;
   private long recentBytes;
   private long messageBytes;
   private long partialBytes;
@@ -65,7 +62,7 @@ final class CallBuffers {
   /** Records how much of the next response message has arrived. */
   void onPartialMessage(long bytes) {
     partialBytes = bytes;
-    // Twice, because each of its frames keeps a larger read buffer in memory.
+    // Charge double, because each frame of the message retains a larger read buffer.
     reserve(
         2 * bytes + (bytes > SMALL_BYTES ? windowBytes : 0),
         !hasMessage && bytes > BufferBudget.SMALL_BYTES
@@ -78,15 +75,15 @@ final class CallBuffers {
     partialBytes = 0;
     messageBytes = bytes;
     if (windowBytes == 0) {
-      response.set(0); // The only message moves on to the write queue.
+      response.set(0); // From here on, the write queue accounts for the response.
       return;
     }
     recentBytes += bytes;
     if (recentBytes > SMALL_BYTES) {
       recentBytes = 0;
       reserve(windowBytes + messageBytes, BufferBudget.Level.REFUSE_GROWTH);
-      if (quiet != null) {
-        quiet.progress();
+      if (idleTimer != null) {
+        idleTimer.progress();
       }
     }
     hasMessage = true;
@@ -100,7 +97,9 @@ final class CallBuffers {
     }
   }
 
-  /** Records that the message has left the write queue, so that its room stays with this call. */
+  /**
+   * Reserves space for the next message again, now that the last one has left the write queue.
+   */
   void onClientWritable() {
     if (response.bytes() > 0) {
       response.set(Math.max(response.bytes(), windowBytes + messageBytes));
@@ -111,11 +110,11 @@ final class CallBuffers {
     if (!response.tryReserve(bytes, level)) {
       throw budget.refuse();
     }
-    if (quiet == null && windowBytes > 0) {
-      quiet =
+    if (idleTimer == null && windowBytes > 0) {
+      idleTimer =
           new IdleTimer(
               exchange.eventLoop(),
-              QUIET,
+              RELEASE_AFTER_IDLE,
               () -> partialBytes == 0 && exchange.isWritable(),
               this::releaseResponse);
     }
@@ -123,9 +122,9 @@ final class CallBuffers {
 
   private void releaseResponse() {
     response.set(0);
-    if (quiet != null) {
-      quiet.cancel();
-      quiet = null;
+    if (idleTimer != null) {
+      idleTimer.cancel();
+      idleTimer = null;
     }
   }
 

@@ -11,12 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Which calls of a service go to its new version.
- *
- * @param millionths of all calls
- * @param by a header, such as a user's name: calls with the same value go the same way, and still
- *     do when the share grows. Calls without it are chosen at random
- * @param always a header whose calls all go to the new version
+ * Selects the calls that are routed to the canary version of a service.
+ * @param millionths the canary's fraction of the traffic, in parts per million
+ * @param by the header for sticky routing, such as a user ID. Calls with the same value reach the same version, and those on the canary stay there when its fraction grows. Calls without the header are assigned at random
+ * @param always a header condition that forces a call to the canary
  */
 public record Canary(int millionths, Optional<Metadata.Key<String>> by, Optional<Match> always) {
   private static final int ALL = 1_000_000;
@@ -25,7 +23,9 @@ public record Canary(int millionths, Optional<Metadata.Key<String>> by, Optional
   /** The target of a canary version, and the requests that it gets. */
   public record Split<T>(T target, Canary canary) {}
 
-  /** A header with a value; any value if it is empty. */
+  /**
+   * A condition on a header. An empty {@code value} matches any value.
+   */
   public record Match(Metadata.Key<String> header, String value) {
     /** Reads {@code NAME=VALUE}, or {@code NAME} alone. */
     public static Match parse(String text) {
@@ -49,9 +49,8 @@ public record Canary(int millionths, Optional<Metadata.Key<String>> by, Optional
   }
 
   /**
-   * Reads a percentage, of which four decimals count.
-   *
-   * @throws IllegalArgumentException if it is none
+   * Converts a percentage with at most four decimal places to parts per million.
+   * @throws IllegalArgumentException if the text is not such a number from 0 to 100
    */
   public static int millionths(String percent) {
     try {
@@ -60,29 +59,30 @@ public record Canary(int millionths, Optional<Metadata.Key<String>> by, Optional
         return millionths;
       }
     } catch (ArithmeticException | NumberFormatException e) {
-      // Too many decimals, or no number.
+      // Too many decimal places, or not a number: reported below.
     }
     throw new IllegalArgumentException(
         "\"%s\" (expected: a number from 0 to 100, with four decimals at most)".formatted(percent));
   }
 
   /**
-   * Whether a call goes to the new version.
-   *
-   * @param service its name: a user who meets one canary first does not meet all of them first
+   * Returns whether a call is routed to the canary.
+   * @param service salts the hash, so that the canaries of different services get different users
    */
   public boolean takes(String service, Metadata headers) {
     if (always.isPresent() && always.get().matches(headers)) {
       return true;
     }
     String value = by.map(headers::get).orElse(null);
-    int place =
-        value == null ? ThreadLocalRandom.current().nextInt(ALL) : place(service + "\n" + value);
-    return place < millionths;
+    int bucket =
+        value == null ? ThreadLocalRandom.current().nextInt(ALL) : bucket(service + "\n" + value);
+    return bucket < millionths;
   }
 
-  /** The same on every machine and in every release. */
-  private static int place(String text) {
+  /**
+   * Hashes text to a bucket. The result must be stable across machines and releases.
+   */
+  private static int bucket(String text) {
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
       return (int) Long.remainderUnsigned(ByteBuffer.wrap(hash).getLong(), ALL);

@@ -8,16 +8,15 @@ import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 
 /**
- * The deadline that a client has chosen. The service gets it, but the route's policy does not: it
- * would count each expiry as a failure, and one impatient client could open the circuit breaker for
- * all. The policy sees a cancelled call instead.
- *
- * @param expire cancels the call and answers the client; on its event loop
+ * The deadline that a client has chosen. It is propagated to the upstream but hidden from the route's policy, which would count each expiry as a failure: one client with a short deadline could then open the circuit breaker for all clients. The policy sees a cancelled call instead.
+ * @param expire cancels the call and sends the error to the client; runs on the call's event loop
  */
 public record ClientDeadline(Deadline deadline, Runnable expire) {
   static final CallOptions.Key<ClientDeadline> KEY = CallOptions.Key.create("client-deadline");
 
-  /** The options for a policy, behind which a {@link Restoring} stands. */
+  /**
+   * Returns the options without the client's deadline. {@link Restoring} adds it back after the policy.
+   */
   public static CallOptions hidden(CallOptions options) {
     ClientDeadline client = options.getOption(KEY);
     return client != null && client.deadline.equals(options.getDeadline())

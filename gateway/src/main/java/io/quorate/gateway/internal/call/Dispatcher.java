@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the method for a request. Each request sees one table of routes from its start to its end.
+ * Routes a request to a gRPC method, or else to the HTTP proxy. A request uses the same route table from start to finish, even during a reload.
  */
 public final class Dispatcher implements Exchange.Handler {
   private static final String GRPC = "application/grpc";
@@ -26,9 +26,8 @@ public final class Dispatcher implements Exchange.Handler {
   private final int bytesMax;
 
   /**
-   * A dispatcher.
-   *
-   * @param bytesMax the largest message
+   * Creates a dispatcher for one route table.
+   * @param bytesMax the maximum message size
    */
   public Dispatcher(RouteTable table, int bytesMax, RequestMemory memory) {
     this.table = table;
@@ -69,7 +68,7 @@ public final class Dispatcher implements Exchange.Handler {
       return refuseMethod(exchange, path, "POST");
     }
     if (contentType.contains("+") && !contentType.contains("+proto")) {
-      // The service would not learn of another encoding, and read it as protobuf.
+      // The content type is not forwarded, so the upstream would parse any encoding as protobuf.
       JsonError.send(
           exchange,
           415,
@@ -87,7 +86,7 @@ public final class Dispatcher implements Exchange.Handler {
           io.grpc.Status.UNIMPLEMENTED.withDescription(path + ": no such method"), new Metadata());
       return Exchange.Listener.ANSWERED;
     }
-    return Admission.ask(exchange, client, target, memory);
+    return Admission.admit(exchange, client, target, memory);
   }
 
   private Exchange.Listener json(Exchange exchange, String path) {
@@ -97,7 +96,7 @@ public final class Dispatcher implements Exchange.Handler {
     try {
       result = table.match(method, path);
       if (method.equals("HEAD") && !(result instanceof PathMatcher.Found)) {
-        result = table.match("GET", path); // RFC 9110 §9.3.2: all but the body.
+        result = table.match("GET", path); // RFC 9110 §9.3.2: GET without the body.
       }
     } catch (IllegalArgumentException e) {
       Exchange.Listener proxied = table.fallback().apply(exchange);
@@ -147,7 +146,7 @@ public final class Dispatcher implements Exchange.Handler {
     }
     JsonRequest request =
         new JsonRequest(exchange.request(), rule, found.values(), exchange.query(), bytesMax);
-    return Admission.ask(
+    return Admission.admit(
         exchange, new JsonProtocol(exchange, rule, request), rule.target(), memory);
   }
 

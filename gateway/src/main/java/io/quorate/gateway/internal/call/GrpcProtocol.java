@@ -13,7 +13,9 @@ import io.quorate.gateway.internal.status.PercentText;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 
-/** A client that speaks gRPC over HTTP/2. Messages go through as they are. */
+/**
+ * The protocol of a native gRPC client over HTTP/2. Messages are forwarded without being parsed.
+ */
 final class GrpcProtocol implements ClientProtocol {
   private static final AsciiString TYPE = AsciiString.cached("application/grpc");
   private static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");

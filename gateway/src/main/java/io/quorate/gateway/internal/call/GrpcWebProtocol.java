@@ -11,8 +11,7 @@ import java.util.Base64;
 import java.util.Map;
 
 /**
- * A browser that speaks gRPC-Web: trailers are a last frame of the body, since scripts cannot read
- * them. The text form is base64, in pieces that end where a frame ends.
+ * The protocol of a gRPC-Web client. Browser scripts cannot read HTTP trailers, so they are sent as the last frame of the body. In the text variant, each frame is base64-encoded separately.
  */
 final class GrpcWebProtocol implements ClientProtocol {
   private static final int TRAILERS = 0x80;
@@ -40,7 +39,7 @@ final class GrpcWebProtocol implements ClientProtocol {
     undecoded.append(data.toString(StandardCharsets.US_ASCII));
     int whole = undecoded.length() / 4 * 4;
     for (int from = 0; from < whole; ) {
-      // Padding ends a piece; another one may follow.
+      // Padding ends a base64 chunk, and another chunk may follow it.
       int padding = undecoded.indexOf("=", from);
       int end = padding < 0 || padding >= whole ? whole : (padding / 4 + 1) * 4;
       frames.add(decoded(undecoded.substring(from, end)), messages);
@@ -59,7 +58,7 @@ final class GrpcWebProtocol implements ClientProtocol {
 
   @Override
   public void readEnd(Messages messages) {
-    // The last piece may lack its padding.
+    // The last chunk may be unpadded.
     frames.add(decoded(undecoded.toString()), messages);
     frames.end();
   }

@@ -13,21 +13,22 @@ import io.quorate.gateway.internal.http.HeaderEdits;
 import io.quorate.gateway.internal.status.PercentText;
 import java.util.Locale;
 
-/** What a route changes in the headers of its calls, and in those of their answers. */
+/**
+ * Applies a gRPC route's configured header edits to its requests and responses.
+ */
 public record HeaderRules(
     HeaderEdits<Metadata.Key<String>> request, HeaderEdits<Metadata.Key<String>> response)
     implements ClientInterceptor {
 
   /**
-   * A header that a route can read or change.
-   *
-   * @throws IllegalArgumentException if it is none, or none that passes the gateway
+   * Returns the metadata key for a header that a route matches or edits.
+   * @throws IllegalArgumentException if the name is invalid, binary, or reserved by the gateway
    */
   public static Metadata.Key<String> key(String name) {
     String lower = name.toLowerCase(Locale.ROOT);
     if (!HeaderTranslation.isKey(lower)
         || lower.endsWith(Metadata.BINARY_HEADER_SUFFIX)
-        || HeaderTranslation.isKeptBack(lower)) {
+        || HeaderTranslation.isReserved(lower)) {
       throw new IllegalArgumentException(
           "\"%s\" (expected: the name of a header that services get, with text in it)"
               .formatted(name));
@@ -36,9 +37,8 @@ public record HeaderRules(
   }
 
   /**
-   * The value of a header.
-   *
-   * @throws IllegalArgumentException if gRPC cannot carry it
+   * Validates a header value and strips surrounding whitespace.
+   * @throws IllegalArgumentException if it is not printable ASCII, as gRPC requires
    */
   public static String value(String text) {
     if (!HeaderTranslation.isPrintable(text)) {
@@ -60,10 +60,10 @@ public record HeaderRules(
               private boolean hasHeaders;
 
               @Override
-              public void onHeaders(Metadata answer) {
+              public void onHeaders(Metadata received) {
                 hasHeaders = true;
-                response.apply(answer::discardAll, answer::put);
-                super.onHeaders(answer);
+                response.apply(received::discardAll, received::put);
+                super.onHeaders(received);
               }
 
               @Override

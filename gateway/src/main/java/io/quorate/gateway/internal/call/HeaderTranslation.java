@@ -19,11 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Headers of HTTP as metadata of gRPC and back. What belongs to a connection or to a protocol stays
- * behind, and so does what only the gateway may say to a service.
+ * Converts between HTTP headers and gRPC metadata. Hop-by-hop and protocol headers are dropped. So are the headers that upstreams trust the gateway to set, which prevents clients from spoofing them.
  */
 final class HeaderTranslation {
-  private static final Set<String> KEPT_BACK =
+  private static final Set<String> RESERVED =
       Stream.concat(
               Http1Headers.HOP_BY_HOP.stream().map(Object::toString),
               Stream.of(
@@ -39,8 +38,10 @@ final class HeaderTranslation {
                   "x-real-ip"))
           .collect(Collectors.toUnmodifiableSet());
 
-  /** Of what only the gateway says to a service, or a coordinator of transactions. */
-  private static final List<String> KEPT_BACK_PREFIXES =
+  /**
+   * Prefixes of headers that only the transport, the gateway or a transaction coordinator may set.
+   */
+  private static final List<String> RESERVED_PREFIXES =
       List.of(":", "grpc-", "quorate-", "tx-", "x-forwarded-");
 
   private static final Metadata.Key<String> COOKIE = key("cookie");
@@ -51,7 +52,7 @@ final class HeaderTranslation {
   private static final Metadata.Key<String> USER_AGENT = key("x-forwarded-user-agent");
   private static final Metadata.Key<String> VIA = key("via");
 
-  private static final List<Metadata.Key<String>> OF_TRANSPORT =
+  private static final List<Metadata.Key<String>> TRANSPORT_KEYS =
       List.of(key("content-type"), key("grpc-encoding"), key("grpc-accept-encoding"));
 
   /** Names each header of the client that gRPC cannot carry. */
@@ -61,12 +62,14 @@ final class HeaderTranslation {
 
   private HeaderTranslation() {}
 
-  /** Whether a header ends or begins at the gateway. */
-  static boolean isKeptBack(String name) {
-    if (KEPT_BACK.contains(name)) {
+  /**
+   * Returns whether a header is reserved, and therefore not forwarded in either direction.
+   */
+  static boolean isReserved(String name) {
+    if (RESERVED.contains(name)) {
       return true;
     }
-    for (String prefix : KEPT_BACK_PREFIXES) {
+    for (String prefix : RESERVED_PREFIXES) {
       if (name.startsWith(prefix)) {
         return true;
       }
@@ -74,7 +77,9 @@ final class HeaderTranslation {
     return false;
   }
 
-  /** gRPC allows fewer characters in names than HTTP does. */
+  /**
+   * Returns whether a name is a valid metadata key; gRPC allows fewer characters than HTTP.
+   */
   static boolean isKey(String name) {
     for (int i = 0; i < name.length(); i++) {
       char c = name.charAt(i);
@@ -94,13 +99,15 @@ final class HeaderTranslation {
     return true;
   }
 
-  /** Returns the metadata for the service: the client's headers, and facts about the client. */
+  /**
+   * Returns the upstream metadata: the client's headers plus the gateway's forwarding headers.
+   */
   static Metadata toMetadata(Exchange exchange) {
     Metadata metadata = new Metadata();
     StringBuilder cookies = null;
     for (Map.Entry<CharSequence, CharSequence> header : exchange.request()) {
       String name = header.getKey().toString();
-      if (name.startsWith(":") || isKeptBack(name)) {
+      if (name.startsWith(":") || isReserved(name)) {
         continue;
       }
       String value = header.getValue().toString();
@@ -145,7 +152,9 @@ final class HeaderTranslation {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  /** Several values may stand in one header, with commas. */
+  /**
+   * Decodes a binary header, which may contain several comma-separated base64 values.
+   */
   private static void putBinary(Metadata metadata, String name, String values) {
     for (String value : values.split(",")) {
       try {
@@ -164,14 +173,14 @@ final class HeaderTranslation {
    * which are cheaper to remove by key than to list by name.
    */
   static Http2Headers toResponseHead(Metadata metadata) {
-    OF_TRANSPORT.forEach(metadata::discardAll);
+    TRANSPORT_KEYS.forEach(metadata::discardAll);
     return toHeaders(metadata).status(Head.OK);
   }
 
   static Http2Headers toHeaders(Metadata metadata) {
     Http2Headers headers = Head.empty();
     for (String name : metadata.keys()) {
-      if (isKeptBack(name) || !isKey(name)) {
+      if (isReserved(name) || !isKey(name)) {
         continue;
       }
       if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {

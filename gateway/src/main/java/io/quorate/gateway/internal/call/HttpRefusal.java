@@ -3,7 +3,9 @@ package io.quorate.gateway.internal.call;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/** The cause of a status for which HTTP has a more exact code than gRPC. */
+/**
+ * Carries an HTTP status code as the cause of a gRPC status, where HTTP has the more specific code.
+ */
 final class HttpRefusal extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -14,8 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol of a client that uses HTTP and JSON. The status code reports the outcome of the
- * call, except in a stream that has begun, whose last element does.
+ * The protocol of an HTTP/JSON client. The HTTP status code reports the outcome of the call. Once a streaming response has started, an error is reported as its last element instead.
  */
 final class JsonProtocol implements ClientProtocol {
   /** The metadata by which a service chooses the status code of the response. */

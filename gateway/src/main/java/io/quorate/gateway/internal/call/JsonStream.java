@@ -32,7 +32,7 @@ final class JsonStream {
   private boolean hasBegun;
   private boolean hasMessage;
   private boolean isQuiet = true;
-  private boolean isOver;
+  private boolean isStopped;
 
   JsonStream(Exchange exchange, StreamForm form, Duration heartbeat) {
     this.exchange = exchange;
@@ -62,7 +62,7 @@ final class JsonStream {
 
   private void tickAfter(Duration delay) {
     // Raw data has no place for a heartbeat, and its first message determines the content type.
-    if (form != StreamForm.RAW && !isOver) {
+    if (form != StreamForm.RAW && !isStopped) {
       timer = exchange.eventLoop().schedule(this::tick, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
   }
@@ -76,7 +76,9 @@ final class JsonStream {
     tickAfter(heartbeat.dividedBy(2));
   }
 
-  /** Sends the head if that is still due, and returns the text that the body starts with. */
+  /**
+   * On the first call, sends the response head and returns the body's opening text.
+   */
   private String begin(String rawType) {
     if (hasBegun) {
       return "";
@@ -107,7 +109,9 @@ final class JsonStream {
     write(begin("") + form.completed, ByteString.EMPTY, form.end, true);
   }
 
-  /** Ends a response that has begun with an error. */
+  /**
+   * Reports an error in a response whose head has already been sent, and ends it.
+   */
   void fail(String errorJson) {
     stop();
     if (form == StreamForm.RAW) {
@@ -118,7 +122,7 @@ final class JsonStream {
   }
 
   void stop() {
-    isOver = true;
+    isStopped = true;
     cancelTimer();
   }
 

@@ -11,25 +11,28 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/** Cuts a body into messages: a flag, a length of four bytes, the message. */
+/**
+ * Splits a request body into length-prefixed gRPC messages. Each has a one-byte compression flag, a four-byte length and the payload.
+ */
 final class MessageFrames {
   private static final int PREFIX = 5;
-  private static final byte[] NOTHING = new byte[0];
+  private static final byte[] EMPTY = new byte[0];
 
   private final int bytesMax;
   private final boolean isCompressed;
   private final byte[] prefix = new byte[PREFIX];
   private int prefixBytes;
-  private byte[] message = NOTHING;
+  private byte[] message = EMPTY;
   private int messageBytes;
 
-  /** How long the message will be. */
+  /**
+   * The length declared in the prefix of the current message.
+   */
   private int length;
 
   /**
-   * A body.
-   *
-   * @param bytesMax the largest message
+   * Creates the decoder for one request body.
+   * @param bytesMax the maximum message size
    * @param isGzip whether messages may be compressed
    */
   MessageFrames(int bytesMax, boolean isGzip) {
@@ -51,7 +54,7 @@ final class MessageFrames {
       }
       int bytes = Math.min(length - messageBytes, data.readableBytes());
       if (messageBytes + bytes > message.length) {
-        // By what has arrived: a client can announce more than it sends.
+        // Grow with the data received: a client could declare a large length and send nothing.
         message = Arrays.copyOf(message, (int) Math.min(length, 2L * (messageBytes + bytes)));
       }
       data.readBytes(message, messageBytes, bytes);
@@ -59,7 +62,7 @@ final class MessageFrames {
       if (messageBytes == length) {
         prefixBytes = 0;
         byte[] complete = prefix[0] == 0 ? message : decompressed();
-        message = NOTHING; // A stream that rests keeps none.
+        message = EMPTY; // An idle stream must not retain a buffer.
         messages.accept(complete);
       }
     }

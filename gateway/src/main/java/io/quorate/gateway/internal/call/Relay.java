@@ -26,8 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries the messages of one call between a client and a service. Each side is read only as fast
- * as the other one takes it. All happens on the event loop of the request.
+ * Relays the messages of one call between a client and an upstream gRPC service. Back-pressure applies in both directions: each side is read only as fast as the other side accepts data. Confined to the request's event loop.
  */
 final class Relay extends ClientCall.Listener<byte[]>
     implements Exchange.Listener, ClientProtocol.Messages, Executor {
@@ -51,15 +50,21 @@ final class Relay extends ClientCall.Listener<byte[]>
 
   private @Nullable ClientCall<byte[], byte[]> call;
 
-  /** Bytes of the request for which the service has no room yet. */
+  /**
+   * Request bytes whose flow-control credit is withheld until the upstream is ready for more.
+   */
   private int unconsumed;
 
-  /** Whether the next message of the answer waits until the client has room. */
-  private boolean isHeld;
+  /**
+   * Whether reading the response is paused until the client becomes writable.
+   */
+  private boolean isPaused;
 
-  private boolean isOver;
+  private boolean isFinished;
 
-  /** Whether the call is just being told something: it must not answer meanwhile. */
+  /**
+   * Whether a {@link #guarded} step is running. gRPC callbacks are deferred meanwhile, to prevent reentrancy.
+   */
   private boolean inCallback;
 
   private Relay(
@@ -77,9 +82,8 @@ final class Relay extends ClientCall.Listener<byte[]>
   }
 
   /**
-   * Makes the call.
-   *
-   * @param headers for the service
+   * Starts the upstream call.
+   * @param headers the metadata to send to the upstream
    */
   static Relay start(
       Exchange exchange,
@@ -107,10 +111,10 @@ final class Relay extends ClientCall.Listener<byte[]>
     if (importance.isPresent()) {
       options = options.withOption(PolicyInterceptor.IMPORTANCE, importance.get());
     }
-    ClientCall<byte[], byte[]> begun = target.backend().channel().newCall(target.method(), options);
-    call = begun;
-    begun.start(this, headers);
-    begun.request(1);
+    ClientCall<byte[], byte[]> upstreamCall = target.backend().channel().newCall(target.method(), options);
+    call = upstreamCall;
+    upstreamCall.start(this, headers);
+    upstreamCall.request(1);
   }
 
   /** Applies the earlier of the client's deadline and the route's timeout. */
@@ -136,14 +140,16 @@ final class Relay extends ClientCall.Listener<byte[]>
   }
 
   private void expire() {
-    if (!isOver) {
+    if (!isFinished) {
       fail(Status.DEADLINE_EXCEEDED.withDescription("grpc-timeout: the deadline has passed"), null);
     }
   }
 
-  /** Once the request is complete, gRPC reports the expiry, so that a policy sees a timeout. */
+  /**
+   * Enforces the route's timeout during the upload. Once the request is complete, gRPC reports the expiry instead, so that the policy sees a timeout.
+   */
   private void expireUpload() {
-    if (!isOver && !isRequestComplete) {
+    if (!isFinished && !isRequestComplete) {
       fail(
           exchange.isClientSlower() && !hasResponse
               ? slowBody().getStatus()
@@ -153,11 +159,10 @@ final class Relay extends ClientCall.Listener<byte[]>
   }
 
   /**
-   * The wait for a single response is left to the timeout, and that for a slow reader to the
-   * server.
+   * Returns whether the idle timeout applies. It excludes the wait for a unary response, which the route's timeout covers, and the wait for a slow reader, which the HTTP server limits.
    */
   private boolean expectsData() {
-    return !isHeld
+    return !isPaused
         && (hasResponse
             || !isRequestComplete
             || CallRules.streamsResponses(target.method().getType()));
@@ -198,12 +203,14 @@ final class Relay extends ClientCall.Listener<byte[]>
     }
   }
 
-  /** A problem of the request ends the call; one of this program is logged as well. */
+  /**
+   * Runs a step unless the call is finished. Any exception fails the call; unexpected ones are also logged.
+   */
   private void guarded(Runnable step) {
-    if (isOver) {
+    if (isFinished) {
       return;
     }
-    boolean wasTelling = inCallback;
+    boolean wasInCallback = inCallback;
     inCallback = true;
     try {
       step.run();
@@ -213,11 +220,13 @@ final class Relay extends ClientCall.Listener<byte[]>
       LOG.error("gateway.call.broken method={}", target.method().getFullMethodName(), e);
       fail(Status.INTERNAL.withDescription("the gateway has failed"), null);
     } finally {
-      inCallback = wasTelling;
+      inCallback = wasInCallback;
     }
   }
 
-  /** What the service says comes on the right thread already if its connection is there. */
+  /**
+   * Runs a gRPC callback on the request's event loop: inline if possible, but never reentrantly.
+   */
   @Override
   public void execute(Runnable event) {
     if (exchange.eventLoop().inEventLoop() && !inCallback) {
@@ -228,7 +237,8 @@ final class Relay extends ClientCall.Listener<byte[]>
   }
 
   private void fail(Status status, @Nullable Metadata trailers) {
-    // First: a call may report its cancellation at once, which is not what the client is to hear.
+    // Respond before cancelling. Otherwise cancel() could invoke onClose() synchronously, and the
+    // client would receive CANCELLED instead of this status.
     end(status, trailers == null ? new Metadata() : trailers);
     if (call != null) {
       call.cancel("ended by the gateway: " + status.getCode(), status.getCause());
@@ -236,8 +246,8 @@ final class Relay extends ClientCall.Listener<byte[]>
   }
 
   private void finish() {
-    isOver = true;
-    memory.keep(0);
+    isFinished = true;
+    memory.shrinkTo(0);
     buffers.release();
     if (idleTimer != null) {
       idleTimer.cancel();
@@ -276,9 +286,9 @@ final class Relay extends ClientCall.Listener<byte[]>
           client.read(data, this);
           buffers.holdRequest(memory.uncounted());
         });
-    // gRPC does not tell calls with one message when there is room: the limit of messages bounds
-    // them.
-    if (isOver || takesOneMessage() || call().isReady()) {
+    // gRPC does not signal readiness for calls with a single request message, so their data is
+    // consumed immediately. The maximum message size bounds it.
+    if (isFinished || takesOneMessage() || call().isReady()) {
       onReady();
     }
   }
@@ -302,7 +312,7 @@ final class Relay extends ClientCall.Listener<byte[]>
     memory.add(Math.max(0, message.length - partBytes)); // It may have been compressed.
     partBytes = 0;
     if (takesOneMessage()) {
-      memory.keep(message.length);
+      memory.shrinkTo(message.length);
     }
     call().sendMessage(message);
   }
@@ -318,7 +328,9 @@ final class Relay extends ClientCall.Listener<byte[]>
         408, Status.DEADLINE_EXCEEDED, "the body arrives too slowly (expected: its end)");
   }
 
-  /** A client that streams may rest between its messages. */
+  /**
+   * Rejects a stalled upload. A streaming client may be idle, unless it holds a large partial message.
+   */
   @Override
   public void onStall() {
     guarded(
@@ -344,7 +356,7 @@ final class Relay extends ClientCall.Listener<byte[]>
 
   @Override
   public void onCancel() {
-    if (!isOver) {
+    if (!isFinished) {
       finish();
       client.cancel();
       call().cancel("the client has disconnected", null);
@@ -353,8 +365,8 @@ final class Relay extends ClientCall.Listener<byte[]>
 
   @Override
   public void onWritable() {
-    if (isHeld) {
-      isHeld = false;
+    if (isPaused) {
+      isPaused = false;
       buffers.onClientWritable();
       call().request(1);
     }
@@ -363,7 +375,7 @@ final class Relay extends ClientCall.Listener<byte[]>
   @Override
   public void onReady() {
     if (!takesOneMessage()) {
-      memory.keep(partBytes); // Complete messages have left. A single one stays, for retries.
+      memory.shrinkTo(partBytes); // Only a partial message of a stream is still held.
       buffers.holdRequest(memory.uncounted());
     }
     int bytes = unconsumed;
@@ -389,14 +401,14 @@ final class Relay extends ClientCall.Listener<byte[]>
     if (exchange.isWritable()) {
       call().request(1);
     } else {
-      isHeld = true;
+      isPaused = true;
       guarded(buffers::onClientBlocked);
     }
   }
 
   @Override
   public void onClose(Status status, Metadata trailers) {
-    if (!isOver) {
+    if (!isFinished) {
       end(status, trailers);
     }
   }

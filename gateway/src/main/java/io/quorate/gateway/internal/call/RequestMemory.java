@@ -4,35 +4,40 @@ import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Accounts for the memory that the large requests of all clients hold together. Thread-safe.
- *
- * <p>Transcoding takes several times the size of a request, while the limit may be as low as one
- * message. So the only large request may exceed the limit, up to a quarter of the heap.
+ * Limits the total memory held by large requests. Thread-safe.
+ * 
+ * <p>Transcoding needs several times the size of a request, while the limit may be as low as one message. If only one large request is in flight, it may therefore exceed the limit, up to a quarter of the heap.
  */
 public final class RequestMemory {
   /** The first bytes of each call, which count as transport buffers instead. */
   private static final int FREE_BYTES = 64 << 10;
 
-  private static final long ALONE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+  private static final long SOLE_REQUEST_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
 
   private final long limitBytes;
   private final AtomicLong usedBytes = new AtomicLong();
 
-  /** Nothing is used yet. */
+  /**
+   * Creates a budget of {@code limitBytes} that all requests share.
+   */
   public RequestMemory(long limitBytes) {
     this.limitBytes = limitBytes;
   }
 
-  /** What one call holds. One thread. */
+  /**
+   * The memory charged to one call. Not thread-safe.
+   */
   final class Share {
     private long bytes;
 
-    /** Takes more; if that is refused, the call has to give it back all the same. */
+    /**
+     * Charges more bytes, and throws if the limit is exceeded. The caller must release them even then.
+     */
     void add(int more) {
       long before = counted();
       bytes += more;
       long used = counted() > before ? usedBytes.addAndGet(counted() - before) : 0;
-      if (used > limitBytes && (used != counted() || used > ALONE_BYTES_MAX)) {
+      if (used > limitBytes && (used != counted() || used > SOLE_REQUEST_BYTES_MAX)) {
         throw Status.UNAVAILABLE
             .withDescription(
                 "large requests hold more than %d bytes (expected: another attempt later)"
@@ -41,10 +46,12 @@ public final class RequestMemory {
       }
     }
 
-    /** Gives back all but so many bytes. */
-    void keep(long most) {
+    /**
+     * Releases any charge above {@code maxBytes}.
+     */
+    void shrinkTo(long maxBytes) {
       long before = counted();
-      bytes = Math.min(bytes, most);
+      bytes = Math.min(bytes, maxBytes);
       if (counted() < before) {
         usedBytes.addAndGet(counted() - before);
       }

@@ -23,12 +23,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Which request goes to which method. Immutable: a change makes a new one. */
+/**
+ * Maps requests to gRPC methods. Immutable: a reload builds a new table.
+ */
 public final class RouteTable {
-  /** The name of a route for all services that have none of their own. */
+  /**
+   * The name of the catch-all route, which serves every service without its own route.
+   */
   public static final String ANY_SERVICE = "*";
 
-  /** Nothing that a server could decode or shorten into the path of another service. */
+  /**
+   * The accepted gRPC paths. Percent escapes and dot segments are excluded, because an upstream could normalize them into the path of another service and so bypass its access control.
+   */
   private static final Pattern GRPC_PATH = Pattern.compile("/(\\w[\\w.-]*)/\\w[\\w.-]*");
 
   private final Map<String, Target> methods;
@@ -51,7 +57,9 @@ public final class RouteTable {
     this.fallback = builder.fallback;
   }
 
-  /** Collects services. */
+  /**
+   * Builds a table, one service at a time.
+   */
   public static final class Builder {
     private final JsonSettings settings;
     private final Map<String, Target> methods = new HashMap<>();
@@ -63,16 +71,17 @@ public final class RouteTable {
     private final List<ServiceDescriptor> descriptors = new ArrayList<>();
     private Function<Exchange, Exchange.@Nullable Listener> fallback = exchange -> null;
 
-    /** No services. */
+    /**
+     * Creates an empty builder whose routes transcode with the given settings.
+     */
     public Builder(JsonSettings settings) {
       this.settings = settings;
     }
 
     /**
-     * Adds a service with the rules of {@code google.api.http} in it.
-     *
-     * @param others more rules; each one's selector is the name of a method
-     * @throws IllegalArgumentException if a rule is wrong; the message names the method
+     * Adds a service and the routes of its {@code google.api.http} annotations.
+     * @param others additional rules, each with a method name as its selector
+     * @throws IllegalArgumentException if a rule is invalid; the message names the method
      */
     public Builder add(ServiceDescriptor service, Backend backend, List<HttpRule> others) {
       services.put(service.getFullName(), backend);
@@ -95,14 +104,18 @@ public final class RouteTable {
       return this;
     }
 
-    /** Adds a service for clients of gRPC and gRPC-Web alone. */
+    /**
+     * Adds a service for gRPC and gRPC-Web clients only, without JSON transcoding.
+     */
     public Builder addPassedThrough(String service, Backend backend) {
       lines.add("gRPC   /" + service + "/*");
       services.put(service, backend);
       return this;
     }
 
-    /** Adds a service whose methods are not known: clients of gRPC can call it all the same. */
+    /**
+     * Adds a service whose descriptor is not available yet. gRPC clients can already call it.
+     */
     public Builder addUnknown(String service, Backend backend, String why) {
       lines.add(service + ": its paths are not known yet: " + why);
       services.put(service, backend);
@@ -143,7 +156,9 @@ public final class RouteTable {
       }
     }
 
-    /** The table. Nothing may be added after this. */
+    /**
+     * Returns the table. The builder must not be used afterwards.
+     */
     public RouteTable build() {
       return new RouteTable(this);
     }
@@ -172,7 +187,9 @@ public final class RouteTable {
     return "/" + method.getService().getFullName() + "/" + method.getName();
   }
 
-  /** The method that gRPC names by this path. */
+  /**
+   * Returns the target for a gRPC path, {@code /SERVICE/METHOD}, or null if it has no route.
+   */
   @Nullable Target method(String path) {
     Target known = methods.get(path);
     if (known != null) {
@@ -184,7 +201,8 @@ public final class RouteTable {
       return null;
     }
     String service = parts.group(1);
-    // Some servers ignore case: another spelling must not avoid the guards of a service.
+    // Some servers ignore case, so a name that differs from a routed service only in case must not
+    // reach the catch-all route. It would bypass that service's access control.
     if (!services.containsKey(service)
         && services.keySet().stream().noneMatch(service::equalsIgnoreCase)) {
       service = ANY_SERVICE;
@@ -221,7 +239,9 @@ public final class RouteTable {
     return fallback.apply(exchange);
   }
 
-  /** Services whose rules are not known yet. */
+  /**
+   * Returns the services whose descriptors are not available yet.
+   */
   public Set<String> unknown() {
     return unknown;
   }
@@ -237,12 +257,16 @@ public final class RouteTable {
         != CallRules.Visibility.ALL;
   }
 
-  /** What the rules say, in their order. */
+  /**
+   * Returns the transcoding rules in the order in which they were added.
+   */
   public List<JsonRule> bindings() {
     return bindings;
   }
 
-  /** A line for each rule, and for each service without them, for people. */
+  /**
+   * Returns a human-readable line for each rule, and for each service without a descriptor.
+   */
   public List<String> lines() {
     return lines;
   }

@@ -11,28 +11,30 @@ import io.grpc.MethodDescriptor;
 import io.quorate.gateway.internal.http.Exchange;
 import org.jspecify.annotations.Nullable;
 
-/** Two versions of a service: the headers of each call decide which one gets it. */
+/**
+ * Splits calls between the stable and the canary version of a service, based on their headers.
+ */
 public final class SplitChannel extends Channel {
   private final String service;
   private final Canary canary;
-  private final Channel present;
-  private final Channel next;
+  private final Channel stable;
+  private final Channel candidate;
 
   /**
-   * A channel to both.
-   *
-   * @param present gets the calls that {@code canary} leaves
+   * Creates a channel over both versions.
+   * @param stable receives the calls that {@code canary} does not select
+   * @param candidate receives the calls that {@code canary} selects
    */
-  public SplitChannel(String service, Canary canary, Channel present, Channel next) {
+  public SplitChannel(String service, Canary canary, Channel stable, Channel candidate) {
     this.service = service;
     this.canary = canary;
-    this.present = present;
-    this.next = next;
+    this.stable = stable;
+    this.candidate = candidate;
   }
 
   @Override
   public String authority() {
-    return present.authority();
+    return stable.authority();
   }
 
   @Override
@@ -47,7 +49,7 @@ public final class SplitChannel extends Channel {
         if (exchange != null) {
           exchange.split(isCanary);
         }
-        chosen = (isCanary ? next : present).newCall(method, options);
+        chosen = (isCanary ? candidate : stable).newCall(method, options);
         super.start(listener, headers);
       }
 
@@ -58,7 +60,7 @@ public final class SplitChannel extends Channel {
         }
       }
 
-      // Headers are known from the start on; only cancel is allowed before it.
+      // start() chooses the delegate. gRPC allows only cancel() before it.
       @Override
       protected ClientCall<Q, A> delegate() {
         return requireNonNull(chosen, "chosen");

@@ -5,7 +5,9 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How the messages of a stream follow each other in a response. */
+/**
+ * The framing of a server stream's messages in an HTTP response body.
+ */
 enum StreamForm {
   /** An array: {@code [{…},{…}]}. */
   ARRAY("application/json", "[", "", ",", "", "]", " ", ""),
@@ -13,7 +15,9 @@ enum StreamForm {
   /** Newline-delimited JSON: a message on each line. */
   LINES("application/x-ndjson", "", "", "", "\n", "", " ", ""),
 
-  /** Server-sent events, which browsers read by themselves. */
+  /**
+   * Server-sent events, for the {@code EventSource} API of browsers.
+   */
   EVENTS(
       "text/event-stream",
       "",
@@ -24,7 +28,9 @@ enum StreamForm {
       ":\n\n",
       "event: end\nid: " + StreamForm.END_ID + "\ndata:\n\n"),
 
-  /** The data of each {@code google.api.HttpBody}, as it is. The first one says its type. */
+  /**
+   * The raw data of each {@code google.api.HttpBody}. The first message sets the content type.
+   */
   RAW("application/octet-stream", "", "", "", "", "", "", "");
 
   /** The id of the last event of a completed stream. A browser sends it back when it reconnects. */
@@ -65,8 +71,7 @@ enum StreamForm {
   }
 
   /**
-   * The form with the highest weight (RFC 9110 §12.5.1); of equal ones that which is easiest to
-   * read while it arrives. An array if the client names none.
+   * Negotiates the framing from the {@code Accept} header (RFC 9110 §12.5.1). The highest weight wins, and ties go to the framing that is easiest to parse incrementally. The default is {@link #ARRAY}.
    */
   static StreamForm accepted(List<CharSequence> accept) {
     List<String> ranges = List.of(String.join(",", accept).toLowerCase(Locale.ROOT).split(","));
@@ -88,7 +93,9 @@ enum StreamForm {
     return weight.find() ? Double.parseDouble(weight.group(1)) : 1;
   }
 
-  /** The last message of a stream that has failed. */
+  /**
+   * Formats an error as the last element of a stream.
+   */
   String error(String json) {
     return this == EVENTS
         ? "event: error\n" + before + json + after

@@ -81,7 +81,8 @@ final class Descriptors {
           route.descriptors().isPresent()
               ? DescriptorFiles.ofSet(upstreams.configured(etcd, place)).service(route.name())
               : ReflectionClient.service(backend.channel(), route.name());
-      // Its own rules may be wrong, or it lacks what the route's rules have used so far.
+      // Validate the descriptor before accepting it: its annotations may be invalid, or it may
+      // have dropped a method or field that the route's rules use.
       List<HttpRule> rules = known.containsKey(key) ? route.rules() : List.of();
       var unused =
           new RouteTable.Builder(JsonSettings.defaults()).add(now.descriptor(), backend, rules);
@@ -99,7 +100,9 @@ final class Descriptors {
     return known.get(key);
   }
 
-  /** A failed connection has its address in the cause. */
+  /**
+   * Describes a failure, including the cause, which holds the address of a failed connection.
+   */
   private static String why(Exception e) {
     return e instanceof StatusException && e.getCause() != null
         ? e.getMessage() + ": " + e.getCause().getMessage()

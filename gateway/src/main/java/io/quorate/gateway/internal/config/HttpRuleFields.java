@@ -18,8 +18,10 @@ import java.util.TreeSet;
  * ones last, so a rule for {@code /admin/reports} keeps the scopes of one for {@code /admin}.
  */
 final class HttpRuleFields {
-  /** A rule as it is written; without methods it covers all. */
-  private record Written(RequestPath path, Set<String> methods, YamlFields fields) {
+  /**
+   * A rule as declared in the file, before inheritance. An empty method set matches every method.
+   */
+  private record Declared(RequestPath path, Set<String> methods, YamlFields fields) {
     boolean covers(RequestPath other, String method) {
       return path.covers(other, true)
           && (methods.isEmpty()
@@ -42,26 +44,26 @@ final class HttpRuleFields {
             RouteFields.timeout(fields, "timeout", Optional.empty()),
             RouteFields.timeout(fields, "idle_timeout", Optional.empty()),
             false);
-    List<Written> written = new ArrayList<>();
+    List<Declared> declared = new ArrayList<>();
     Set<String> methods = new LinkedHashSet<>(List.of(HttpRoute.ANY, "HEAD"));
     for (YamlValue each : fields.items("rules")) {
-      written.add(written(each, path, written));
-      methods.addAll(written.getLast().methods);
+      declared.add(declared(each, path, declared));
+      methods.addAll(declared.getLast().methods);
     }
-    written.sort(
-        Comparator.<Written>comparingInt(each -> each.path.lenient().length())
+    declared.sort(
+        Comparator.<Declared>comparingInt(each -> each.path.lenient().length())
             .thenComparing(each -> !each.methods.isEmpty()));
     List<HttpRoute.Rule> rules = new ArrayList<>(List.of(base));
-    for (RequestPath prefix : written.stream().map(Written::path).distinct().toList()) {
-      List<Written> general =
-          written.stream().filter(each -> each.covers(prefix, HttpRoute.ANY)).toList();
+    for (RequestPath prefix : declared.stream().map(Declared::path).distinct().toList()) {
+      List<Declared> general =
+          declared.stream().filter(each -> each.covers(prefix, HttpRoute.ANY)).toList();
       for (String method : methods) {
-        List<Written> chain = written.stream().filter(each -> each.covers(prefix, method)).toList();
+        List<Declared> chain = declared.stream().filter(each -> each.covers(prefix, method)).toList();
         boolean isNew = !chain.isEmpty() && chain.getLast().path.equals(prefix);
         if (isNew && (method.equals(HttpRoute.ANY) || !chain.equals(general))) {
           HttpRoute.Rule rule = base;
           StringBuilder id = new StringBuilder("route ").append(name);
-          for (Written each : chain) {
+          for (Declared each : chain) {
             id.append(' ').append(each.methods).append(each.path.literal());
             rule = within(rule, each, method, id.toString());
           }
@@ -72,7 +74,7 @@ final class HttpRuleFields {
     return List.copyOf(rules.reversed());
   }
 
-  private static Written written(YamlValue value, RequestPath route, List<Written> before) {
+  private static Declared declared(YamlValue value, RequestPath route, List<Declared> before) {
     YamlFields fields = RouteFields.of(value, "methods", "hidden", "path");
     RequestPath path = fields.parse("path", RequestPath::prefix).orElse(route);
     if (!route.covers(path, false)) {
@@ -90,7 +92,7 @@ final class HttpRuleFields {
     if (methods.isEmpty() && (fields.has("methods") || !fields.has("path"))) {
       throw value.problem("a rule that selects nothing", "a path, at least one method, or both");
     }
-    for (Written other : before) {
+    for (Declared other : before) {
       if (other.path.lenient().equals(path.lenient())
           && (!other.path.equals(path)
               || other.methods.equals(methods)
@@ -99,11 +101,11 @@ final class HttpRuleFields {
             "a second rule for the same requests", "each path and method once, in one spelling");
       }
     }
-    return new Written(path, methods, fields);
+    return new Declared(path, methods, fields);
   }
 
   private static HttpRoute.Rule within(
-      HttpRoute.Rule outer, Written rule, String method, String name) {
+      HttpRoute.Rule outer, Declared rule, String method, String name) {
     return new HttpRoute.Rule(
         rule.path,
         method,

@@ -16,7 +16,7 @@ import io.quorate.gateway.internal.call.Backend;
 import io.quorate.gateway.internal.call.RouteTable;
 import io.quorate.gateway.internal.call.SplitChannel;
 import io.quorate.gateway.internal.call.UpstreamErrors;
-import io.quorate.gateway.internal.config.Upstreams.Way;
+import io.quorate.gateway.internal.config.Upstreams.ChannelKey;
 import io.quorate.gateway.internal.edge.Edge;
 import io.quorate.gateway.internal.guard.AccessControl;
 import io.quorate.gateway.internal.guard.Guards;
@@ -45,55 +45,60 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The routes that are in force. A change replaces all of them at once, or none if anything about it
- * is wrong. Services that cannot be asked for their descriptors yet are asked again; until then
- * only clients of gRPC reach them, or all by the descriptor that was known before.
+ * Holds the active routes and reloads them atomically: an invalid configuration changes nothing.
+ * 
+ * <p>Descriptors are refreshed periodically, and missing ones are retried with backoff. While a lookup fails, the service keeps its previous descriptor. Without any descriptor it serves only gRPC and gRPC-Web clients.
  */
 public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LiveRoutes.class);
-  private static final Retry ASKING =
+  private static final Retry LOOKUP_BACKOFF =
       Retry.exponential(Duration.ofMillis(200), Duration.ofSeconds(3));
 
-  private static final Duration ASK_AGAIN = Duration.ofSeconds(30);
+  private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);
 
-  /** All that one request sees of the file. */
+  /**
+   * An immutable snapshot of the configuration. Each request uses exactly one.
+   */
   record Revision(long number, Edge edge, RouteTable table, AccessControl docsGuard) {}
 
   private final List<ClientInterceptor> filters;
 
-  /** How often it is asked whether descriptors have changed. */
-  private final Duration askAgain;
+  /**
+   * The interval at which descriptors are polled for changes.
+   */
+  private final Duration refreshInterval;
 
   private final Timers timers = Timers.system("quorate-gateway");
   private final ReentrantLock lock = new ReentrantLock();
   private final BuiltinServices builtin = new BuiltinServices();
   private volatile @Nullable Revision revision;
 
-  // What follows is guarded by the lock.
+  // The following fields are guarded by the lock.
   private final Upstreams upstreams;
   private final Guards guards = new Guards();
   private final Descriptors descriptors;
   private final HttpUpstreams httpUpstreams;
-  private Set<Way> used = Set.of();
+  private Set<ChannelKey> used = Set.of();
   private HttpRoutes httpRoutes = HttpRoutes.NONE;
 
-  /** How many changes there were: an old one must not ask any more. */
-  private int changes;
+  /**
+   * Counts configuration changes, so that a stale refresh cannot reinstall an earlier file.
+   */
+  private int generation;
 
   private Timers.Timer next = () -> {};
   private boolean isClosed;
 
   /**
-   * No routes yet.
-   *
-   * @param meters for the policies of services
-   * @param filters for the calls of all services
+   * Creates an instance that has no routes until {@link #change} is called.
+   * @param meters receives the metrics of the routes' policies
+   * @param filters interceptors for the calls of all services
    */
   public LiveRoutes(MeterRegistry meters, List<ClientInterceptor> filters) {
-    this(meters, filters, ASK_AGAIN);
+    this(meters, filters, REFRESH_INTERVAL);
   }
 
-  LiveRoutes(MeterRegistry meters, List<ClientInterceptor> filters, Duration askAgain) {
+  LiveRoutes(MeterRegistry meters, List<ClientInterceptor> filters, Duration refreshInterval) {
     this.upstreams = new Upstreams(timers, meters);
     this.httpUpstreams = new HttpUpstreams(meters);
     this.descriptors = new Descriptors(upstreams);
@@ -101,7 +106,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
         filters.isEmpty()
             ? filters
             : Stream.concat(Stream.of(Backend.KEEPS_EXCHANGE), filters.stream()).toList();
-    this.askAgain = askAgain;
+    this.refreshInterval = refreshInterval;
   }
 
   @Override
@@ -113,15 +118,16 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     return builtin;
   }
 
-  /** There is one after the first {@link #change}. */
+  /**
+   * Returns the active snapshot. Requires a successful {@link #change}.
+   */
   Revision revision() {
     return requireNonNull(revision, "revision");
   }
 
   /**
-   * Takes other routes.
-   *
-   * @throws GatewayConfigException if something about them is wrong; then nothing changes
+   * Replaces the routes with those of a configuration file.
+   * @throws GatewayConfigException if they are invalid; nothing changes in that case
    */
   public void change(GatewayFile file) {
     lock.lock();
@@ -129,7 +135,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
       if (isClosed) {
         throw new IllegalStateException("gateway: closed (expected: open)");
       }
-      build(file, 1, changes + 1);
+      build(file, 1, generation + 1);
     } catch (GatewayConfigException e) {
       upstreams.keep(used);
       httpUpstreams.keep(httpRoutes);
@@ -143,8 +149,8 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   private void build(GatewayFile file, int attempt, int number) {
     Optional<RegistryAccess> etcd =
         checked("etcd.tls", () -> file.etcd().map(RegistryAccess::load));
-    Set<Way> ways = new HashSet<>();
-    RouteTable.Builder routes = services(file, ways, number != changes);
+    Set<ChannelKey> keys = new HashSet<>();
+    RouteTable.Builder routes = services(file, keys, number != generation);
     HttpRoutes http =
         httpUpstreams.table(file.routes(), guards, () -> upstreams.registry(etcd.orElseThrow()));
     builtin.addTo(routes, file.builtin(), guards, this);
@@ -153,8 +159,8 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
 
     revision = new Revision(revision == null ? 1 : revision().number + 1, file.edge(), table, docs);
     builtin.serve(file.services().stream().map(ServiceRoute::name).collect(Collectors.toSet()));
-    changes = number;
-    used = Set.copyOf(ways);
+    generation = number;
+    used = Set.copyOf(keys);
     httpRoutes = http;
     httpUpstreams.keep(http);
     upstreams.keep(used);
@@ -165,28 +171,28 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
                 file.routes().stream().flatMap(HttpRoute::guards))
             .collect(Collectors.toSet()));
     if (table.unknown().isEmpty()) {
-      askLater(file, askAgain, 1);
+      scheduleRefresh(file, refreshInterval, 1);
     } else {
-      askLater(file, pause(attempt), attempt + 1);
+      scheduleRefresh(file, delay(attempt), attempt + 1);
     }
   }
 
   /**
    * Starts a table with the gRPC services.
    *
-   * @param ways receives the channels that they use
+   * @param keys receives the channels that they use
    * @param isNew whether the file has just been loaded, rather than its descriptors refreshed
    */
-  private RouteTable.Builder services(GatewayFile file, Set<Way> ways, boolean isNew) {
+  private RouteTable.Builder services(GatewayFile file, Set<ChannelKey> keys, boolean isNew) {
     var backends = new IdentityHashMap<ServiceRoute, Backend>();
     Map<String, String> unknown = new HashMap<>();
     var known = new IdentityHashMap<ServiceRoute, ServiceDescriptor>();
     List<FileDescriptor> types = new ArrayList<>();
     for (ServiceRoute route : file.services()) {
-      Backend backend = checked(route, () -> backend(route, file, ways));
+      Backend backend = checked(route, () -> backend(route, file, keys));
       backends.put(route, backend);
       if (route.isTranscoded()) {
-        Channel channel = open(route.target(), route.policy(), route, file, ways);
+        Channel channel = open(route.target(), route.policy(), route, file, keys);
         Backend direct = new Backend(channel, backend.guard());
         checked(
                 route,
@@ -213,7 +219,9 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     return routes;
   }
 
-  /** A misspelled rule would leave its method unprotected; a method may also have been removed. */
+  /**
+   * Checks that each rule names an existing method, because a misspelled rule would leave its method unprotected. A refresh only warns, since the upstream may have removed the method.
+   */
   private static void checkMethods(ServiceRoute route, ServiceDescriptor service, boolean isNew) {
     for (MethodRule rule : route.methods()) {
       String name = rule.method().substring(rule.method().indexOf('/') + 1);
@@ -229,48 +237,50 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     }
   }
 
-  private Backend backend(ServiceRoute route, GatewayFile file, Set<Way> ways) {
-    Channel channel = filtered(route, route.policy(), file, ways);
+  private Backend backend(ServiceRoute route, GatewayFile file, Set<ChannelKey> keys) {
+    Channel channel = filtered(route, route.policy(), file, keys);
     Map<String, Backend> methods = new HashMap<>();
     for (MethodRule rule : route.methods()) {
       Channel own =
           rule.policy().equals(route.policy())
               ? channel
-              : filtered(route, rule.policy(), file, ways);
+              : filtered(route, rule.policy(), file, keys);
       methods.put(rule.method(), new Backend(own, guards.of(rule.guard()), rule.calls(), Map.of()));
     }
     return new Backend(channel, guards.of(route.guard()), route.calls(), methods);
   }
 
-  /** A call passes the header rules, then the filters, then the choice of a version. */
+  /**
+   * Builds a channel that applies the header rules, then the filters, then the canary split.
+   */
   private Channel filtered(
-      ServiceRoute route, Optional<PolicyConfig> policy, GatewayFile file, Set<Way> ways) {
+      ServiceRoute route, Optional<PolicyConfig> policy, GatewayFile file, Set<ChannelKey> keys) {
     Function<String, Channel> to =
         target ->
             ClientInterceptors.intercept(
-                open(target, policy, route, file, ways),
+                open(target, policy, route, file, keys),
                 new UpstreamErrors(target, file.edge().limits().messageBytes()));
-    Channel present = to.apply(route.target());
+    Channel stable = to.apply(route.target());
     Channel split =
         route
             .next()
             .<Channel>map(
                 next ->
-                    new SplitChannel(route.name(), next.canary(), present, to.apply(next.target())))
-            .orElse(present);
+                    new SplitChannel(route.name(), next.canary(), stable, to.apply(next.target())))
+            .orElse(stable);
     return ClientInterceptors.interceptForward(
         split, Stream.concat(route.headers().stream(), filters.stream()).toList());
   }
 
-  private static Duration pause(int attempt) {
-    return ASKING.pauseAfter(attempt, ThreadLocalRandom.current().nextLong());
+  private static Duration delay(int attempt) {
+    return LOOKUP_BACKOFF.pauseAfter(attempt, ThreadLocalRandom.current().nextLong());
   }
 
-  private void askLater(GatewayFile file, Duration pause, int attempt) {
-    int number = changes;
+  private void scheduleRefresh(GatewayFile file, Duration delay, int attempt) {
+    int number = generation;
     next.cancel();
     next =
-        timers.after(pause, () -> Thread.ofVirtual().start(() -> askAgain(file, attempt, number)));
+        timers.after(delay, () -> Thread.ofVirtual().start(() -> refresh(file, attempt, number)));
   }
 
   private Channel open(
@@ -278,21 +288,21 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
       Optional<PolicyConfig> policy,
       ServiceRoute route,
       GatewayFile file,
-      Set<Way> ways) {
-    Way way = Way.of(target, policy, route, file);
-    ways.add(way);
-    return upstreams.channel(way);
+      Set<ChannelKey> keys) {
+    ChannelKey key = ChannelKey.of(target, policy, route, file);
+    keys.add(key);
+    return upstreams.channel(key);
   }
 
-  private void askAgain(GatewayFile file, int attempt, int number) {
+  private void refresh(GatewayFile file, int attempt, int number) {
     lock.lock();
     try {
-      if (!isClosed && number == changes) {
+      if (!isClosed && number == generation) {
         build(file, attempt, number);
       }
     } catch (GatewayConfigException e) {
       LOG.error("gateway.routes.refused why={}", e.getMessage());
-      askLater(file, askAgain, attempt + 1);
+      scheduleRefresh(file, refreshInterval, attempt + 1);
     } finally {
       lock.unlock();
     }

@@ -21,8 +21,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to a service, with connections for each event loop that has clients: a call needs no
- * other thread than that of its client. Knows how many calls there are.
+ * A channel to one upstream that keeps separate connections for each event loop, so that a call stays on its client's thread. It also counts the calls in flight.
  */
 final class LoopChannels extends Channel {
   private final BiFunction<EventLoop, @Nullable BufferBudget, ManagedChannel> open;
@@ -32,15 +31,14 @@ final class LoopChannels extends Channel {
   private final AtomicInteger inFlight = new AtomicInteger();
 
   /**
-   * Channels that are opened when they are needed.
-   *
-   * @param open opens one on an event loop
-   * @param control the event loop for calls that no client has made
+   * Creates a channel whose per-loop channels are opened on first use.
+   * @param open opens the channel for an event loop
+   * @param control the event loop for the gateway's own calls, such as reflection
    */
   LoopChannels(
       BiFunction<EventLoop, @Nullable BufferBudget, ManagedChannel> open, EventLoop control) {
     this.open = open;
-    // At once, so that a wrong target is refused before a call needs it.
+    // Open one channel eagerly, so that an invalid target is rejected when it is configured.
     authority = on(control, null).authority();
     this.control = control;
   }

@@ -77,7 +77,9 @@ record MethodRule(
         service.heartbeat());
   }
 
-  /** Describes the rule for people. */
+  /**
+   * Returns a human-readable description of the rule.
+   */
   String line() {
     String access = guard.describe(calls.timeout(), policy.isPresent());
     return "  rule "

@@ -53,18 +53,18 @@ final class ReflectionClient {
             channel, method, CallOptions.DEFAULT.withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS));
     try {
       DescriptorFiles files = new DescriptorFiles();
-      add(ask(call, ServerReflectionRequest.newBuilder().setFileContainingSymbol(name)), files);
+      add(query(call, ServerReflectionRequest.newBuilder().setFileContainingSymbol(name)), files);
       // A server may leave out the files that others import.
-      Set<String> asked = new HashSet<>();
+      Set<String> requested = new HashSet<>();
       while (true) {
         Set<String> missing = files.missing();
-        missing.removeAll(asked);
+        missing.removeAll(requested);
         if (missing.isEmpty()) {
           return files.service(name);
         }
         for (String file : missing) {
-          asked.add(file);
-          add(ask(call, ServerReflectionRequest.newBuilder().setFileByFilename(file)), files);
+          requested.add(file);
+          add(query(call, ServerReflectionRequest.newBuilder().setFileByFilename(file)), files);
         }
       }
     } finally {
@@ -80,7 +80,7 @@ final class ReflectionClient {
     response.getFileDescriptorResponse().getFileDescriptorProtoList().forEach(files::addSerialized);
   }
 
-  private static ServerReflectionResponse ask(
+  private static ServerReflectionResponse query(
       BlockingClientCall<ServerReflectionRequest, ServerReflectionResponse> call,
       ServerReflectionRequest.Builder request)
       throws StatusException, InterruptedException {

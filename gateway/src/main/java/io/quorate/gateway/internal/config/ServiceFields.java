@@ -150,7 +150,9 @@ final class ServiceFields {
         .build();
   }
 
-  /** Checked here: the descriptor that it is for may not be known yet. */
+  /**
+   * Validates a path template while the file is read, because the descriptor may arrive only later.
+   */
   private static String template(YamlValue path) {
     var unused = path.parse(PathTemplate::parse);
     return path.text();

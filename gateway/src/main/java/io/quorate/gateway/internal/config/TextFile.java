@@ -11,9 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Reads text as editors write it: UTF-8, or UTF-16 with a byte-order mark. */
+/**
+ * Reads a text file in UTF-8, or in UTF-16 with a byte-order mark.
+ */
 final class TextFile {
-  private static final char MARK = '\uFEFF';
+  private static final char BYTE_ORDER_MARK = '\uFEFF';
 
   private TextFile() {}
 
@@ -27,13 +29,15 @@ final class TextFile {
     Charset charset = charset(bytes);
     try {
       String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      return !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
+      return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
     } catch (CharacterCodingException e) {
       throw new GatewayConfigException(file + ": is no " + charset + " (expected: UTF-8)");
     }
   }
 
-  /** Why a file cannot be read. The exceptions of the JDK say it by their names only. */
+  /**
+   * Describes a read failure. The messages of the JDK's file exceptions contain only the path.
+   */
   static String why(IOException e) {
     return e instanceof NoSuchFileException
         ? "no such file"

@@ -39,30 +39,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Channels to services: one for each target and policy, whichever routes use it. */
+/**
+ * Owns the gRPC channels to upstreams. Routes with the same {@link ChannelKey} share a channel, which also survives reloads.
+ */
 final class Upstreams implements AutoCloseable {
 
   /**
-   * What makes a channel different from another one.
-   *
-   * @param limits determine the largest response and the flow-control window
+   * The settings that identify a channel.
+   * @param limits determine the maximum response size and the flow-control window
    */
-  record Way(
+  record ChannelKey(
       String target,
       Optional<PolicyConfig> policy,
       Optional<ClientTls> tls,
       Optional<RegistryAccess> etcd,
       HttpLimits limits) {
-    /** The generated one builds method handles for all components, which delays the start. */
+    /**
+     * Replaces the record's generated method, whose method handles slow down startup.
+     */
     @Override
     public int hashCode() {
       return target.hashCode();
     }
 
-    static Way of(
+    static ChannelKey of(
         String target, Optional<PolicyConfig> policy, ServiceRoute route, GatewayFile file) {
       boolean usesRegistry = target.startsWith(GatewayFile.REGISTRY);
-      return new Way(
+      return new ChannelKey(
           target,
           policy,
           route.tls().map(UpstreamTls::load),
@@ -74,10 +77,12 @@ final class Upstreams implements AutoCloseable {
   private static final String BREAKER = "quorate_breaker";
   private static final String SUBSETTING = "random_subsetting_experimental";
 
-  /** Longer than a call can wait for the keys of an issuer before it begins. */
-  private static final Duration MOMENT = Duration.ofSeconds(30);
+  /**
+   * The grace period for a retired channel. It outlasts a call's wait for its token issuer's keys.
+   */
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
-  private static final int ANSWER_SECONDS = 5;
+  private static final int REGISTRY_TIMEOUT_SECONDS = 5;
 
   /**
    * gRPC's backoff grows to two minutes and cannot be configured, so it is reset this often. With
@@ -105,17 +110,18 @@ final class Upstreams implements AutoCloseable {
 
   private final Timers timers;
   private final MeterRegistry meters;
-  private final Map<Way, LoopChannels> channels = new ConcurrentHashMap<>();
+  private final Map<ChannelKey, LoopChannels> channels = new ConcurrentHashMap<>();
 
-  /** Those that no route uses any more. */
-  private final Set<LoopChannels> ending = ConcurrentHashMap.newKeySet();
+  /**
+   * Channels that no route uses any more, and that wait to be shut down.
+   */
+  private final Set<LoopChannels> retired = ConcurrentHashMap.newKeySet();
 
   private final Map<RegistryAccess, Registry> registries = new HashMap<>();
 
   /**
-   * None yet.
-   *
-   * @param meters for the policies
+   * Creates an empty set of channels.
+   * @param meters receives the metrics of the routes' policies
    */
   Upstreams(Timers timers, MeterRegistry meters) {
     this.timers = timers;
@@ -133,42 +139,42 @@ final class Upstreams implements AutoCloseable {
     return registries.computeIfAbsent(access, RegistryAccess::connect);
   }
 
-  Channel channel(Way way) {
-    return channels.computeIfAbsent(way, this::open);
+  Channel channel(ChannelKey key) {
+    return channels.computeIfAbsent(key, this::open);
   }
 
-  private LoopChannels open(Way way) {
-    Optional<Policy> policy = way.policy().map(config -> Policy.of(way.target(), config));
+  private LoopChannels open(ChannelKey key) {
+    Optional<Policy> policy = key.policy().map(config -> Policy.of(key.target(), config));
     policy.ifPresent(each -> PolicyMeters.report(each, meters));
-    Registry registry = way.etcd().map(this::registry).orElse(null);
-    EndpointCalls calls = new EndpointCalls(way.target(), policy.orElse(null));
+    Registry registry = key.etcd().map(this::registry).orElse(null);
+    EndpointCalls calls = new EndpointCalls(key.target(), policy.orElse(null));
     return new LoopChannels(
-        (loop, budget) -> open(way, calls, registry, loop, budget), control.next());
+        (loop, budget) -> open(key, calls, registry, loop, budget), control.next());
   }
 
   private static ManagedChannel open(
-      Way way,
+      ChannelKey key,
       EndpointCalls calls,
       @Nullable Registry registry,
       EventLoop loop,
       @Nullable BufferBudget budget) {
-    boolean isList = AddressList.isTarget(way.target());
-    String target = isList ? AddressList.URI_FOR_GRPC : way.target();
+    boolean isList = AddressList.isTarget(key.target());
+    String target = isList ? AddressList.URI_FOR_GRPC : key.target();
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(target)
             .intercept(new ClientDeadline.Restoring(), UpstreamErrors.SIZE_IS_NO_FAILURE, calls)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-            .flowControlWindow(BufferBudget.serviceWindow(way.limits().bufferBytes()))
+            .flowControlWindow(BufferBudget.serviceWindow(key.limits().bufferBytes()))
             .maxInboundMetadataSize(METADATA_BYTES_MAX)
-            .maxInboundMessageSize(way.limits().messageBytes());
-    way.tls()
+            .maxInboundMessageSize(key.limits().messageBytes());
+    key.tls()
         .map(tls -> tls.context(GrpcSslContexts.forClient()))
         .ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-    way.tls().flatMap(ClientTls::name).ifPresent(builder::overrideAuthority);
+    key.tls().flatMap(ClientTls::name).ifPresent(builder::overrideAuthority);
     if (isList) {
-      new AddressList(way.target()).installIn(builder);
+      new AddressList(key.target()).installIn(builder);
     }
-    if (way.policy().isPresent()) {
+    if (key.policy().isPresent()) {
       builder.maxRetryAttempts(1).maxHedgedAttempts(1); // The policy retries.
     }
     Sockets.connectOn(loop, budget, builder);
@@ -197,8 +203,7 @@ final class Upstreams implements AutoCloseable {
   }
 
   /**
-   * What an entry of a configuration in a registry holds, as base64.
-   *
+   * Reads a base64-encoded configuration entry from the registry, and decodes it.
    * @param place {@code registry:///CONFIGURATION/ENTRY}
    * @throws IOException if the registry does not respond
    * @throws IllegalArgumentException if there is no such entry
@@ -212,7 +217,7 @@ final class Upstreams implements AutoCloseable {
           registry(etcd.orElseThrow().load())
               .configuration(names[0])
               .entries()
-              .get(ANSWER_SECONDS, TimeUnit.SECONDS)
+              .get(REGISTRY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .get(names[names.length - 1]);
       if (entry == null) {
         throw new IllegalArgumentException(place + ": no such entry");
@@ -224,17 +229,16 @@ final class Upstreams implements AutoCloseable {
   }
 
   /**
-   * Ends all others, each one after its last call. A call may have seen the routes from before, and
-   * begin only now: so even an idle channel is kept for a moment.
+   * Retires the channels that are not in {@code used}, and shuts each down after its last call. Even an idle channel gets a grace period, because a request that was routed by the previous table may not have started its call yet.
    */
-  void keep(Set<Way> used) {
+  void keep(Set<ChannelKey> used) {
     channels
         .entrySet()
         .removeIf(
             each -> {
               boolean isUnused = !used.contains(each.getKey());
               if (isUnused) {
-                endLater(each.getValue());
+                retire(each.getValue());
               }
               return isUnused;
             });
@@ -242,26 +246,26 @@ final class Upstreams implements AutoCloseable {
 
   /** Closes the other connections to registries, once no replaced channel can need them. */
   void keepRegistry(Optional<RegistryAccess> used) {
-    if (ending.isEmpty()) {
+    if (retired.isEmpty()) {
       for (RegistryAccess each : List.copyOf(registries.keySet())) {
         Optional<RegistryAccess> access = Optional.of(each);
         if (!access.equals(used)
-            && channels.keySet().stream().map(Way::etcd).noneMatch(access::equals)) {
+            && channels.keySet().stream().map(ChannelKey::etcd).noneMatch(access::equals)) {
           requireNonNull(registries.remove(each)).close();
         }
       }
     }
   }
 
-  private void endLater(LoopChannels unused) {
-    ending.add(unused);
+  private void retire(LoopChannels unused) {
+    retired.add(unused);
     timers.after(
-        MOMENT,
+        GRACE_PERIOD,
         () -> {
           if (unused.inFlight() > 0) {
-            endLater(unused);
+            retire(unused);
           } else {
-            ending.remove(unused);
+            retired.remove(unused);
             unused.shutdown();
           }
         });
@@ -270,7 +274,7 @@ final class Upstreams implements AutoCloseable {
   @Override
   public void close() {
     channels.values().forEach(LoopChannels::shutdownNow);
-    ending.forEach(LoopChannels::shutdownNow);
+    retired.forEach(LoopChannels::shutdownNow);
     registries.values().forEach(Registry::close);
     var unused = control.shutdownGracefully(CLOSE_MILLIS, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
   }

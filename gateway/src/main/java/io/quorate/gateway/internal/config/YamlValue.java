@@ -60,7 +60,7 @@ final class YamlValue {
       return new YamlValue(file, environment, "", root);
     } catch (MarkedYamlEngineException e) {
       Mark mark = e.getProblemMark().or(e::getContextMark).orElse(null);
-      // A space that is none shows in the line after it.
+      // The parser may report a no-break space only on the following line.
       int at = mark == null ? -1 : mark.getLine();
       String why =
           line(text, at).contains("\t")
@@ -84,7 +84,9 @@ final class YamlValue {
         : "%s:%d:%d: ".formatted(file, mark.getLine() + 1, mark.getColumn() + 1);
   }
 
-  /** The fields of a mapping; others than these are refused. */
+  /**
+   * Returns the fields of a mapping, and rejects unknown or duplicate names.
+   */
   YamlFields fields(String... known) {
     if (!(node instanceof MappingNode mapping)) {
       throw wrong("fields: " + String.join(", ", known));
@@ -106,12 +108,16 @@ final class YamlValue {
     return new YamlFields(this, fields);
   }
 
-  /** Like {@link #fields}, but a value that is no mapping stands for the first field alone. */
+  /**
+   * Like {@link #fields}, but accepts a scalar or list as shorthand for the first field.
+   */
   YamlFields fieldsOrFirst(String... known) {
     return isMapping() ? fields(known) : new YamlFields(this, Map.of(known[0], this));
   }
 
-  /** The entries of a mapping whose names are the user's. */
+  /**
+   * Parses a mapping with user-defined keys.
+   */
   <K, V> Map<K, V> entries(Function<String, K> names, Function<String, V> values) {
     if (!(node instanceof MappingNode mapping)) {
       throw wrong("NAME: VALUE");
@@ -127,7 +133,9 @@ final class YamlValue {
     return entries;
   }
 
-  /** The elements of a list; one value is a list of one. */
+  /**
+   * Returns the elements of a list. A single value is treated as a list of one element.
+   */
   List<YamlValue> items() {
     if (!(node instanceof SequenceNode sequence)) {
       return List.of(this);
@@ -199,9 +207,8 @@ final class YamlValue {
   }
 
   /**
-   * Reads a text.
-   *
-   * @param parser throws {@link IllegalArgumentException} with what is wrong
+   * Parses this scalar, and adds its position in the file to any error.
+   * @param parser throws {@link IllegalArgumentException} for invalid text
    */
   <T> T parse(Function<String, T> parser) {
     try {
@@ -219,7 +226,9 @@ final class YamlValue {
     }
   }
 
-  /** A file that is named from the folder of this one. */
+  /**
+   * Returns this value as a path, resolved against the directory of the configuration file.
+   */
   Path path() {
     return Optional.ofNullable(file.toAbsolutePath().getParent()).orElse(file).resolve(text());
   }

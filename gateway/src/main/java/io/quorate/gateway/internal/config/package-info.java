@@ -1,6 +1,5 @@
 /**
- * Gateways as files describe them: {@link io.quorate.gateway.internal.config.GatewayFile} reads
- * one, {@link io.quorate.gateway.internal.config.Upstreams} opens the ways to its services.
+ * File-based configuration and hot reload. {@link io.quorate.gateway.internal.config.GatewayFile} parses the YAML file, {@link io.quorate.gateway.internal.config.LiveRoutes} builds the routes from it, and {@link io.quorate.gateway.internal.config.Upstreams} owns their gRPC channels.
  */
 @NullMarked
 package io.quorate.gateway.internal.config;

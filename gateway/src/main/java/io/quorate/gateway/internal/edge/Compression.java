@@ -89,7 +89,9 @@ final class Compression implements Exchange.Handler {
     return elements(headers, HttpHeaderNames.CACHE_CONTROL).contains("no-transform");
   }
 
-  /** A body of unknown length is a stream, whose head must not wait for it. */
+  /**
+   * A body of unknown length counts as large enough, because its headers cannot be delayed.
+   */
   private static boolean isCompressible(Http2Headers response) {
     return COMPRESSIBLE.matcher(response.get(HttpHeaderNames.CONTENT_TYPE, "")).matches()
         && response.getLong(HttpHeaderNames.CONTENT_LENGTH, BYTES_MIN) >= BYTES_MIN
@@ -109,7 +111,7 @@ final class Compression implements Exchange.Handler {
     @Override
     public void headers(Http2Headers headers, boolean isEnd) {
       int status = Integer.parseInt(headers.status().toString());
-      // A 304 repeats the Vary of the stored response, whose type it does not show.
+      // A 304 must repeat the cached response's Vary, but has no content type to decide by.
       if (status == 304 || (status >= 200 && status != 204 && isCompressible(headers))) {
         List<String> vary = elements(headers, HttpHeaderNames.VARY);
         if (!vary.contains("accept-encoding") && !vary.contains("*")) {

@@ -27,7 +27,9 @@ final class GzipEncoder {
   private byte[] history = new byte[0];
   private boolean hasBegun;
 
-  /** Modulo 2³², as the trailer has it. */
+  /**
+   * The uncompressed size modulo 2³², for the gzip trailer.
+   */
   private int length;
 
   /** Compresses the next part, and releases it. */

@@ -41,7 +41,9 @@ final class RequestIds implements Exchange.Handler {
     return next.handle(exchange);
   }
 
-  /** Version 4. An id is no secret, and {@link UUID#randomUUID} would contend for a lock. */
+  /**
+   * Returns a version 4 UUID. Request IDs need not be secret, so this avoids the lock contention of {@link UUID#randomUUID}.
+   */
   private static String randomUuid() {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     long high = (random.nextLong() & ~0xF000L) | 0x4000L;

@@ -111,7 +111,9 @@ final class RequestSpans {
     return METHODS.contains(method) ? method : "HTTP";
   }
 
-  /** Names the span after its gRPC method or route, and ends it. Client errors are no failures. */
+  /**
+   * Names the span after its gRPC method or route, and ends it. Client errors do not mark it as failed.
+   */
   static void end(Span span, String method, RequestLabels labels, String why) {
     if (span.isRecording()) {
       String route = labels.call().isEmpty() ? labels.route() : labels.call();

@@ -52,14 +52,14 @@ public final class StatusPages implements AutoCloseable {
       new JvmThreadMetrics().bindTo(meters);
       new ProcessorMetrics().bindTo(meters);
     }
-    answer(exchange, 200, "text/plain; version=0.0.4; charset=utf-8", meters.scrape());
+    respond(exchange, 200, "text/plain; version=0.0.4; charset=utf-8", meters.scrape());
   }
 
   private void health(HttpExchange exchange) throws IOException {
     if (isServing) {
-      answer(exchange, 200, "text/plain", "ok\n");
+      respond(exchange, 200, "text/plain", "ok\n");
     } else {
-      answer(exchange, 503, "text/plain", "not serving\n");
+      respond(exchange, 503, "text/plain", "not serving\n");
     }
   }
 
@@ -73,7 +73,7 @@ public final class StatusPages implements AutoCloseable {
     return server.getAddress();
   }
 
-  private static void answer(HttpExchange exchange, int status, String type, String text)
+  private static void respond(HttpExchange exchange, int status, String type, String text)
       throws IOException {
     byte[] body = text.getBytes(UTF_8);
     exchange.getResponseHeaders().set("Content-Type", type);

@@ -60,7 +60,9 @@ public record ClaimHeaders(Map<Metadata.Key<String>, String> claims) {
         });
   }
 
-  /** A dot leads into a nested object, unless a claim has that very name, as URLs do. */
+  /**
+   * Looks up a claim by its exact name, which may be a URL with dots, or else as a dotted path into nested objects.
+   */
   private static @Nullable Object find(Map<?, ?> object, String name) {
     Object found = object.get(name);
     for (int dot = name.indexOf('.'); found == null && dot > 0; dot = name.indexOf('.', dot + 1)) {

@@ -51,7 +51,9 @@ public record GuardRules(
     return !isPublic && callers.areRequired();
   }
 
-  /** Describes a rule with these access rules for people. */
+  /**
+   * Returns a human-readable summary of these rules, the timeout and the policy.
+   */
   public String describe(Optional<Duration> timeout, boolean hasPolicy) {
     List<String> parts = new ArrayList<>(List.of(needsCaller() ? "authenticated" : "public"));
     if (!scopes.isEmpty()) {
@@ -69,7 +71,9 @@ public record GuardRules(
     return String.join(", ", parts);
   }
 
-  /** The generated one builds method handles for all components, which delays the start. */
+  /**
+   * Replaces the record's generated method, whose method handles slow down startup.
+   */
   @Override
   public int hashCode() {
     return name.hashCode();

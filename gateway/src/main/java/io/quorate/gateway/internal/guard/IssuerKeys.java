@@ -135,7 +135,8 @@ final class IssuerKeys {
     try {
       long now = ticker.nanos();
       if (fetch.isDone() && seen.equals(cached) && now - nextFetchNanos >= 0) {
-        // A routine refresh does not count, so a key that is published just after it is found.
+        // A routine refresh does not delay the next fetch, so a newly published key is still
+        // found.
         if (seen.isFailing || !isOlder(seen, REFRESH)) {
           nextFetchNanos = now + RETRY.toNanos();
         }

@@ -7,8 +7,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a token from a cookie. Browsers attach cookies also to the requests that other sites cause,
- * including WebSocket handshakes, so the cookie counts only if the request has a trusted source.
+ * Reads a token from a cookie, with protection against cross-site request forgery (CSRF). Browsers also attach cookies to cross-site requests, including WebSocket handshakes, so the cookie is accepted only if the request comes from a trusted origin.
  */
 final class TokenCookie {
   private TokenCookie() {}

@@ -45,8 +45,7 @@ final class TokenVerifier {
   private static final String ED25519_PREFIX = "302a300506032b6570032100";
 
   /**
-   * What verifies the tokens of one issuer.
-   *
+   * The keys and claim checks for one trusted issuer.
    * @param prefix precedes the subject in a caller's name
    */
   private record Trusted(

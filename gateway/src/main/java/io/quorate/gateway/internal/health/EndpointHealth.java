@@ -11,10 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The health of one endpoint, as its requests show it. Thread-safe.
- *
- * <p>Consecutive failures eject it, unless it is the last one of its target. After a backoff, one
- * request at a time probes it, and the first success readmits it.
+ * Passive health checking (outlier detection) for one endpoint. Thread-safe.
+ * 
+ * <p>Consecutive failures eject the endpoint, unless it is the last one of its target. After a backoff, one request at a time probes it, and the first success readmits it.
  */
 public final class EndpointHealth {
   private static final Logger LOG = LoggerFactory.getLogger(EndpointHealth.class);
@@ -104,7 +103,8 @@ public final class EndpointHealth {
       if (isEjected) {
         LOG.info("gateway.endpoint.readmitted to={} endpoint={}", group.target, this);
       } else if (failures >= FAILURES_TO_EJECT) {
-        // The last endpoint failed too, so the cause was probably common to all, and is gone.
+        // This endpoint escaped ejection only as the last one. The outage was probably common to
+        // all endpoints and has ended, so probe the others immediately.
         visit.peers().forEach(EndpointHealth::probeNow);
       }
       isEjected = false;
@@ -167,8 +167,7 @@ public final class EndpointHealth {
   }
 
   /**
-   * Ends an attempt that is no evidence. If it was the probe, another follows after the same
-   * backoff.
+   * Ends an inconclusive attempt. If it was the probe, another follows after the same backoff.
    */
   void released(Visit visit) {
     if (isEjected) {

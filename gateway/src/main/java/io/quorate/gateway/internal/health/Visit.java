@@ -8,8 +8,10 @@ import java.util.stream.Stream;
 
 /** One attempt at one endpoint. Only the first outcome that is reported counts. Thread-safe. */
 public final class Visit {
-  /** A client that gives up sooner is impatient, which is no evidence that the endpoint hangs. */
-  private static final long PATIENCE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
+  /**
+   * The minimum wait before a cancellation suggests a hung endpoint rather than an impatient client.
+   */
+  private static final long HANG_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final EndpointHealth endpoint;
   private final Supplier<Stream<EndpointHealth>> peers;
@@ -80,19 +82,18 @@ public final class Visit {
   }
 
   /**
-   * Reports that the response is no longer awaited; on a route without a timeout, a hang shows only
-   * so.
+   * Reports that the attempt was cancelled. On a route without a timeout, this is the only sign of a hung endpoint.
    */
   public void abandoned() {
-    gaveUp(PATIENCE_NANOS_MIN);
+    timedOutIfOlderThan(HANG_NANOS_MIN);
   }
 
   /** Reports that the client's own deadline has passed, which it expected the service to meet. */
   public void missedDeadline() {
-    gaveUp(PATIENCE_NANOS_MIN / 10);
+    timedOutIfOlderThan(HANG_NANOS_MIN / 10);
   }
 
-  private void gaveUp(long nanosMin) {
+  private void timedOutIfOlderThan(long nanosMin) {
     if (isCounted.get()) {
       return;
     }

@@ -8,8 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accounts for the bytes that all requests together hold between clients and upstreams. The fuller
- * it is, the more the gateway restricts; see {@link Level}. Thread-safe.
+ * Limits the total bytes buffered between clients and upstreams. The gateway applies back-pressure and then sheds load as usage grows; see {@link Level}. Thread-safe.
  */
 public final class BufferBudget {
   private static final Logger LOG = LoggerFactory.getLogger(BufferBudget.class);
@@ -91,7 +90,9 @@ public final class BufferBudget {
         .asRuntimeException();
   }
 
-  /** The bytes of one holder, which must return them all. Confined to one thread. */
+  /**
+   * The bytes charged to one owner, which must release them all. Confined to one thread.
+   */
   public final class Share {
     private long bytes;
 
@@ -100,7 +101,9 @@ public final class BufferBudget {
       return bytes;
     }
 
-    /** Records what is held now, whether it fits or not. */
+    /**
+     * Sets the charge, even if that exceeds the budget.
+     */
     public void set(long total) {
       long granules = total / GRANULE_BYTES - bytes / GRANULE_BYTES;
       bytes = total;
@@ -116,8 +119,8 @@ public final class BufferBudget {
 
     /** Raises the share to at least this size; returns false if that would exceed the level. */
     public boolean tryReserve(long total, Level level) {
-      // While others hold little, one share may exceed the level; else a large message never
-      // passes.
+      // One share may exceed the level while the others hold at most an eighth of the budget.
+      // Otherwise a message that is larger than the level could never be forwarded.
       if (total > bytes && !fits(total - bytes, level) && usedBytes() - bytes > limitBytes / 8) {
         return false;
       }

@@ -1,8 +1,12 @@
 package io.quorate.gateway.internal.http;
 
-/** Events that tell a connection that the server ends. */
+/**
+ * Pipeline events for the two phases of a graceful shutdown.
+ */
 enum Drain {
-  /** Tells the client to send no more requests. Those that are on their way are still served. */
+  /**
+   * Asks the client to send no more requests. Requests already in flight are still served.
+   */
   ANNOUNCE,
 
   /** Closes the connection as soon as it has no request. */

@@ -118,7 +118,7 @@ public abstract sealed class Exchange implements Response permits Http1Exchange,
     this.version = version;
     this.hasBody = hasBody;
     method = String.valueOf(request.method());
-    // curl sends the UTF-8 of a query as it is.
+    // Some clients, such as curl, send unencoded UTF-8 in the query.
     String target = PercentText.ofBytes(String.valueOf(request.path()));
     int question = target.indexOf('?');
     path = question < 0 ? target : target.substring(0, question);
@@ -350,7 +350,9 @@ public abstract sealed class Exchange implements Response permits Http1Exchange,
     data(Unpooled.wrappedBuffer(body), true);
   }
 
-  /** Lets the client send as many more bytes. */
+  /**
+   * Returns flow-control credit for consumed body bytes, so that the client can send more.
+   */
   public void consumed(int bytes) {
     if (bytes > 0 && unconsumed > 0) {
       unconsumed -= bytes;

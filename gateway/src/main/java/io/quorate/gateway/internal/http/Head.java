@@ -6,7 +6,9 @@ import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 
-/** Headers of responses. Netty's codecs look constants up, and copy them, faster than strings. */
+/**
+ * Helpers for response headers. Constants are {@link AsciiString}s, which Netty encodes faster.
+ */
 public final class Head {
   /** The status {@code 200}. */
   public static final AsciiString OK = HttpResponseStatus.OK.codeAsText();
@@ -15,7 +17,9 @@ public final class Head {
 
   private Head() {}
 
-  /** No headers. Names are not checked: they are constants, or keys of gRPC's metadata. */
+  /**
+   * Returns empty headers without name validation: names are constants or gRPC metadata keys.
+   */
   public static Http2Headers empty() {
     return new DefaultHttp2Headers(false, BUCKETS);
   }
@@ -25,7 +29,9 @@ public final class Head {
     return Integer.parseInt(status, 0, status.length(), 10);
   }
 
-  /** Returns whether the status is 204 or 304. A 204 loses its length (RFC 9110 §8.6). */
+  /**
+   * Returns whether the status is 204 or 304. Removes the Content-Length of a 204 (RFC 9110 §8.6).
+   */
   static boolean forbidsBody(Http2Headers headers) {
     int status = status(headers);
     if (status == HttpResponseStatus.NO_CONTENT.code()) {

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 // A write that fails closes the connection, which ends its requests.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Http1Exchange extends Exchange {
-  /** A large body is written in parts: each one that leaves shows that the client reads. */
+  /**
+   * A large body is written in parts, so that each completed write shows the client's progress.
+   */
   private static final int PART_BYTES = 64 << 10;
 
   private final Http1Handler owner;
@@ -30,7 +32,7 @@ final class Http1Exchange extends Exchange {
   private final IdleTracker unread = new IdleTracker();
   private @Nullable Linger linger;
 
-  private final boolean isOldVersion;
+  private final boolean isHttp10;
 
   private boolean isKeptAlive;
   private boolean hasResponseBegun;
@@ -39,7 +41,9 @@ final class Http1Exchange extends Exchange {
 
   private boolean isResponseComplete;
 
-  /** Whether the whole response has left; the next request is read after that. */
+  /**
+   * Whether the whole response has been written to the socket. The next request is read after that.
+   */
   private boolean isResponseSent;
 
   Http1Exchange(
@@ -53,12 +57,12 @@ final class Http1Exchange extends Exchange {
         RequestDecoder.headers(request),
         RequestDecoder.isHttp10(request) ? "1.0" : "1.1",
         RequestDecoder.hasBody(request));
-    this.isOldVersion = RequestDecoder.isHttp10(request);
+    this.isHttp10 = RequestDecoder.isHttp10(request);
     this.owner = owner;
     this.context = context;
     this.date = server.date();
     this.violation = RequestDecoder.violation(request);
-    this.isKeptAlive = HttpUtil.isKeepAlive(request) && !isOldVersion && violation == null;
+    this.isKeptAlive = HttpUtil.isKeepAlive(request) && !isHttp10 && violation == null;
   }
 
   boolean isTunnel() {
@@ -103,7 +107,7 @@ final class Http1Exchange extends Exchange {
       completeRequest();
     }
     if (isResponseComplete || bytes == 0) {
-      readOn();
+      resumeReading();
     } else {
       deliver(content.content());
     }
@@ -136,24 +140,24 @@ final class Http1Exchange extends Exchange {
     }
   }
 
-  private void readOn() {
+  private void resumeReading() {
     if (isTunnel) {
       context.channel().config().setAutoRead(true);
     } else if (!isRequestComplete) {
-      owner.want();
+      owner.readNext();
     }
   }
 
   @Override
   void acceptMore(int bytes) {
     if (unconsumed == 0) {
-      readOn();
+      resumeReading();
     }
   }
 
   @Override
   public void interim(Http2Headers headers) {
-    if (!hasResponseBegun && !isResponseComplete && !isOldVersion) {
+    if (!hasResponseBegun && !isResponseComplete && !isHttp10) {
       owner.writeHead(headers);
     }
   }
@@ -171,7 +175,9 @@ final class Http1Exchange extends Exchange {
     context.pipeline().remove(RequestDecoder.class);
   }
 
-  /** Writes all other parts. */
+  /**
+   * Writes all but the last part of the data, and returns that part.
+   */
   private ByteBuf lastPart(ByteBuf data) {
     while (data.readableBytes() > PART_BYTES) {
       write(data.readRetainedSlice(PART_BYTES), false);
@@ -201,7 +207,7 @@ final class Http1Exchange extends Exchange {
     write(lastPart(data), true);
     owner.flushSoon();
     if (!isRequestComplete) {
-      readOn();
+      resumeReading();
     }
   }
 
@@ -258,12 +264,12 @@ final class Http1Exchange extends Exchange {
       if (isEnd && !isBodiless) {
         headers.set(HttpHeaderNames.CONTENT_LENGTH, "0");
       } else if (!isBodiless
-          && !isOldVersion
+          && !isHttp10
           && !headers.contains(HttpHeaderNames.CONTENT_LENGTH)) {
         isChunked = true;
         headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
       }
-      // What the client has not sent yet would have to be read before its next request.
+      // A connection with an unfinished request body cannot be reused without reading the rest.
       isKeptAlive &= !owner.isDraining() && (isRequestComplete || !hasBody());
       if (!isKeptAlive) {
         headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
@@ -301,7 +307,7 @@ final class Http1Exchange extends Exchange {
       }
       isResponseComplete = true;
       unsent.unreserve();
-      if (isOldVersion && context.channel().isActive()) {
+      if (isHttp10 && context.channel().isActive()) {
         // An orderly close would mark the end of the body, so send a TCP reset.
         context.channel().config().setOption(ChannelOption.SO_LINGER, 0);
       }

@@ -37,7 +37,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
   private final IdleTracker head = new IdleTracker();
   private final BufferBudget.Share waitingBytes;
   private boolean isDraining;
-  private boolean isWanted;
+  private boolean isReadPending;
   private boolean isDelivering;
 
   Http1Handler(ServerContext server) {
@@ -50,7 +50,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     this.context = context;
     flush = new TurnFlush(context.executor(), context::flush);
     IdleTracker.watch(context.channel(), server.limits().idle(), this::tick);
-    want();
+    readNext();
   }
 
   private void tick() {
@@ -71,12 +71,12 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
 
   void nextRequest() {
     current = null;
-    want();
+    readNext();
   }
 
   /** Asks for the next part: the head of a request, or a piece of its body. */
-  void want() {
-    isWanted = true;
+  void readNext() {
+    isReadPending = true;
     deliver();
   }
 
@@ -85,8 +85,8 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
       return;
     }
     isDelivering = true;
-    while (isWanted && !waiting.isEmpty()) {
-      isWanted = false;
+    while (isReadPending && !waiting.isEmpty()) {
+      isReadPending = false;
       take(waiting.remove());
     }
     isDelivering = false;
@@ -129,7 +129,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     waitingBytes.add(-bytesOf(message));
     try {
       if (current != null && !current.isValid()) {
-        want(); // The end of an invalid request is unknown, so nothing after it is interpreted.
+        readNext(); // The end of an invalid request is unknown, so nothing after it is interpreted.
       } else if (message instanceof HttpRequest request) {
         begin(request);
       } else if (message instanceof HttpContent content && current != null) {
@@ -148,7 +148,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     if (HttpUtil.is100ContinueExpected(request)) {
       exchange.interim(Head.empty().status(HttpResponseStatus.CONTINUE.codeAsText()));
     }
-    want();
+    readNext();
   }
 
   void writeHead(Http2Headers headers) {

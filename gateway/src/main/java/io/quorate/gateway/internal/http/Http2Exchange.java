@@ -29,7 +29,9 @@ final class Http2Exchange extends Exchange {
   private final IdleTracker body = new IdleTracker();
   private final IdleTracker unread = new IdleTracker();
 
-  /** The client's window at the last tick: it changes when bytes leave. */
+  /**
+   * The stream's send window at the last tick. A change shows that data was sent.
+   */
   private int window;
 
   Http2Exchange(
@@ -94,18 +96,18 @@ final class Http2Exchange extends Exchange {
     window = owner.encoder().flowController().windowSize(stream);
     boolean isWaiting = isResponseComplete || !unsent.isEmpty();
     if (unread.tick(isWaiting && window == before)) {
-      giveUp();
+      abortStalled();
     } else if (body.tick(isWaitingForBody())) {
       listener.onStall();
     }
   }
 
-  private void giveUp() {
+  private void abortStalled() {
     if (context.channel().isWritable() && !stream.isResetSent()) {
       cancel();
       sendReset(Http2Error.CANCEL);
     } else {
-      context.close(); // Not even a reset gets through.
+      context.close(); // The client does not read, so it would not receive a reset.
     }
   }
 
@@ -151,7 +153,7 @@ final class Http2Exchange extends Exchange {
     isResponseComplete |= isEnd;
     if (isEnd && !isRequestComplete) {
       discardRest();
-      // Not sooner: a reset discards the frames that wait for their turn.
+      // Wait for the write, because a reset would discard response frames that are still queued.
       write.addListener(sent -> awaitRest());
     }
     owner.flushSoon();
@@ -173,14 +175,16 @@ final class Http2Exchange extends Exchange {
 
   private void awaitRest() {
     if (isGrpc()) {
-      refuseRest(); // gRPC clients read while they send, and a stream of theirs may never end.
+      refuseRest(); // gRPC clients read while they send, and their stream may never end.
     } else if (!isRequestComplete && !isClosed()) {
       linger = new Linger(eventLoop(), this::refuseRest);
       owner.linger(this);
     }
   }
 
-  /** RFC 9113 §8.1: the response does not depend on what the client still sends. */
+  /**
+   * Asks the client to stop sending its body after a complete response (RFC 9113 §8.1).
+   */
   void refuseRest() {
     if (!isRequestComplete && !isClosed()) {
       sendReset(Http2Error.NO_ERROR);
@@ -194,7 +198,7 @@ final class Http2Exchange extends Exchange {
 
   @Override
   public boolean isWritable() {
-    // Netty's own answer counts the queues of all streams, so one stalled stream would stop the
+    // Netty's writability counts the queues of all streams, so one stalled stream would block the
     // others.
     return !isResponseComplete && unsent.hasRoom();
   }

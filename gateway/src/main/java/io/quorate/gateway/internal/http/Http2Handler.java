@@ -45,7 +45,8 @@ final class Http2Handler extends Http2ConnectionHandler {
       this.server = server;
       HttpLimits limits = server.limits();
       Http2Connection connection = new DefaultHttp2Connection(true);
-      // The window of the connection refills at once: a stream that waits holds up no other.
+      // Refill the connection window immediately, so that a stalled stream cannot block the
+      // others.
       connection
           .local()
           .flowController(
@@ -58,7 +59,7 @@ final class Http2Handler extends Http2ConnectionHandler {
               new DefaultHttp2RemoteFlowController(
                   connection, new UniformStreamByteDistributor(connection)));
       connection(connection);
-      decoderEnforceMaxRstFramesPerWindow(0, 0); // ResetBudget does that.
+      decoderEnforceMaxRstFramesPerWindow(0, 0); // ResetBudget limits resets instead.
       initialSettings(
           Http2Settings.defaultSettings()
               .maxConcurrentStreams(limits.streams())
@@ -80,16 +81,19 @@ final class Http2Handler extends Http2ConnectionHandler {
     }
   }
 
-  /** The payload of the PING that follows the announcement of the end. */
+  /**
+   * The payload of the PING that follows the first GOAWAY of a graceful shutdown.
+   */
   private static final long DRAIN_PING = 1;
 
   /**
-   * Netty closes the connection for headers that exceed its limit by much. So it gets a higher
-   * limit, and the real one is enforced here, for the one stream.
+   * Netty closes the whole connection if headers far exceed its limit. It is therefore given this multiple of the configured limit, which this class enforces for each stream.
    */
   private static final long HEADER_TOLERANCE = 4;
 
-  /** RFC 9113 §6.5.2. */
+  /**
+   * The size that each field adds to a header list, besides its name and value (RFC 9113 §6.5.2).
+   */
   private static final int HEADER_OVERHEAD_BYTES = 32;
 
   /** This window costs no memory: the windows of the streams bound what is buffered. */
@@ -165,7 +169,9 @@ final class Http2Handler extends Http2ConnectionHandler {
     }
   }
 
-  /** RFC 9113 §6.8: the first GOAWAY refuses no stream; the second follows a round trip later. */
+  /**
+   * Shuts down gracefully (RFC 9113 §6.8). The first GOAWAY still accepts streams that are in transit; the second follows a round trip later and names the last accepted stream.
+   */
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event == Drain.ANNOUNCE && !connection().goAwaySent()) {

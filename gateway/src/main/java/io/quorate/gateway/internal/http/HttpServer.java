@@ -27,7 +27,9 @@ public final class HttpServer implements AutoCloseable {
   private static final int REFRESH_SECONDS = 5;
   private static final int DRAIN_SECONDS = 10;
 
-  /** How long a request may be on its way when the server begins to end. */
+  /**
+   * How long a shutdown waits for requests that clients have sent but that have not arrived yet.
+   */
   private static final int IN_TRANSIT_MILLIS = 500;
 
   private final EventLoopGroup loops;
@@ -140,12 +142,12 @@ public final class HttpServer implements AutoCloseable {
   public void drain() {
     if (!isClosed.getAndSet(true)) {
       channel.close().syncUninterruptibly();
-      tell(Drain.ANNOUNCE).awaitUninterruptibly(IN_TRANSIT_MILLIS);
-      tell(Drain.CLOSE).awaitUninterruptibly(DRAIN_SECONDS * 1_000L - IN_TRANSIT_MILLIS);
+      broadcast(Drain.ANNOUNCE).awaitUninterruptibly(IN_TRANSIT_MILLIS);
+      broadcast(Drain.CLOSE).awaitUninterruptibly(DRAIN_SECONDS * 1_000L - IN_TRANSIT_MILLIS);
     }
   }
 
-  private ChannelGroupFuture tell(Drain event) {
+  private ChannelGroupFuture broadcast(Drain event) {
     connections.forEach(connection -> connection.pipeline().fireUserEventTriggered(event));
     return connections.newCloseFuture();
   }

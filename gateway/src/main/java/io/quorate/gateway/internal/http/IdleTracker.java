@@ -7,11 +7,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts for how long something has made no progress. Each connection has one timer, which ticks
- * several times within {@link HttpLimits#idle}: a request needs no timer of its own.
+ * Detects an idle timeout by counting timer ticks without progress. Each connection has one timer that ticks several times per {@link HttpLimits#idle}, so requests need no timers of their own.
  */
 final class IdleTracker {
-  /** So much of a body is progress: a byte now and then must not keep a request open. */
+  /**
+   * The minimum number of body bytes that counts as progress, so that a client cannot keep a request open by trickling data.
+   */
   private static final int BODY_BYTES = 16 << 10;
 
   private static final int TICKS = 4;
@@ -44,9 +45,8 @@ final class IdleTracker {
 
   /**
    * Counts a tick.
-   *
    * @param isWaiting whether progress is expected now
-   * @return whether there was none for the whole time
+   * @return whether the idle timeout has elapsed without progress
    */
   boolean tick(boolean isWaiting) {
     ticks = isWaiting ? ticks + 1 : 0;

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Selects HTTP/2 if a connection starts with its preface, and HTTP/1.1 otherwise. */
-// Nobody waits until a connection is closed.
+// The futures returned by close() are not needed.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ProtocolSelector extends ByteToMessageDecoder {
   private final ServerContext server;
@@ -32,7 +32,9 @@ final class ProtocolSelector extends ByteToMessageDecoder {
                 () -> context.close(), server.limits().idle().toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Also when the connection has ended. */
+  /**
+   * Cancels the idle timer, once the protocol is selected or the connection is closed.
+   */
   @Override
   protected void handlerRemoved0(ChannelHandlerContext context) {
     if (timer != null) {

@@ -61,8 +61,7 @@ final class ReceiveWindow {
   }
 
   /**
-   * Bytes that have arrived are charged by whatever holds them, so only the open credit counts
-   * here.
+   * Charges the unused credit above the initial window. Received bytes are charged by their holder.
    */
   void chargeCredit() {
     credit.set(Math.max(0, flow.windowSize(stream) - INITIAL_BYTES));

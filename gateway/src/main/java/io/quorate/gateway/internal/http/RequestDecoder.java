@@ -31,7 +31,9 @@ final class RequestDecoder extends HttpRequestDecoder {
         new HttpDecoderConfig().setMaxInitialLineLength(headerBytes).setMaxHeaderSize(headerBytes));
   }
 
-  /** Older versions of Netty would drop {@code Content-Length} and go on. */
+  /**
+   * Rejects ambiguous framing, which enables request smuggling. Older Netty versions would accept it.
+   */
   @Override
   protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {
     throw new IllegalArgumentException("both Transfer-Encoding and Content-Length");

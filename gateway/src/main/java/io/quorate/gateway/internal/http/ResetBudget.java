@@ -3,27 +3,28 @@ package io.quorate.gateway.internal.http;
 import java.time.Duration;
 
 /**
- * Tells a rapid reset (CVE-2023-44487) from a client whose deadlines expire: only streams that are
- * cancelled right after their start use the budget up, and every other stream refills it.
+ * Detects an HTTP/2 Rapid Reset attack (CVE-2023-44487) without penalizing a client whose deadlines expire. A stream that is cancelled right after its start takes a token, and every other stream returns one.
  */
 final class ResetBudget {
   private static final long EARLY_NANOS = Duration.ofMillis(10).toNanos();
   private static final int EARLY_RESETS = 200;
 
-  private final int most;
-  private int left;
+  private final int capacity;
+  private int tokens;
 
-  /** A client may always cancel all its {@code streams} at once. */
+  /**
+   * Creates a budget with enough tokens for a client to cancel all its concurrent {@code streams}.
+   */
   ResetBudget(int streams) {
-    most = EARLY_RESETS + streams;
-    left = most;
+    capacity = EARLY_RESETS + streams;
+    tokens = capacity;
   }
 
   void streamClosed(boolean isCancelled, long ageNanos) {
-    left = isCancelled && ageNanos < EARLY_NANOS ? left - 1 : Math.min(most, left + 1);
+    tokens = isCancelled && ageNanos < EARLY_NANOS ? tokens - 1 : Math.min(capacity, tokens + 1);
   }
 
   boolean isSpent() {
-    return left < 0;
+    return tokens < 0;
   }
 }

@@ -6,8 +6,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
 
 /**
- * Small buffers on the heap, all others from Netty's pool. Codecs take a buffer for each frame
- * header; {@link WriteCoalescer} copies it a moment later, so pooling it costs more than it saves.
+ * Allocates small buffers on the heap, and all others from Netty's direct pool. Codecs allocate a buffer for each frame header, which {@link WriteCoalescer} soon copies, so pooling it costs more than it saves.
  */
 final class SmallHeapAllocator extends AbstractByteBufAllocator {
   static final SmallHeapAllocator INSTANCE = new SmallHeapAllocator();

@@ -4,10 +4,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Who the gateway is, in PEM files.
- *
- * @param certificates its own first, then those of its issuers
- * @param key of the first certificate, PKCS #8
- * @param clients who may issue certificates of clients; without it they need none
+ * The PEM files for TLS termination.
+ * @param certificates the gateway's certificate chain, leaf first
+ * @param key the private key of the leaf certificate
+ * @param clients the CA certificates for mutual TLS; if empty, clients need no certificate
  */
 public record TlsFiles(Path certificates, Path key, Optional<Path> clients) {}

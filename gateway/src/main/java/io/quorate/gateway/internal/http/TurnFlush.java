@@ -2,7 +2,9 @@ package io.quorate.gateway.internal.http;
 
 import java.util.concurrent.Executor;
 
-/** Sends everything that a turn of the event loop writes to a connection together. */
+/**
+ * Coalesces a connection's flushes into one per event loop iteration (a "turn").
+ */
 public final class TurnFlush {
   private final Executor loop;
   private final Runnable flush;

@@ -11,8 +11,7 @@ final class WaitClock {
   private static final int UPSTREAM = -1;
 
   /**
-   * An upstream that has had a complete request for a fifth of the time is not excused by its
-   * upload.
+   * The weight of the time after the request is complete. The upstream counts as the slower side once this phase makes up a fifth of the total, however slow the upload was.
    */
   private static final int RESPONSE = -4;
 

@@ -47,7 +47,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     if (!(message instanceof ByteBuf data) || data.readableBytes() > SMALL_BYTES) {
-      pass(context, bytes);
+      writeBatch(context, bytes);
       context.write(message, promise);
       return;
     }
@@ -57,11 +57,11 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
       promises.add(promise);
     }
     if (bytes > BATCH_BYTES - SMALL_BYTES) {
-      pass(context, bytes);
+      writeBatch(context, bytes);
     }
   }
 
-  private void pass(ChannelHandlerContext context, int capacity) {
+  private void writeBatch(ChannelHandlerContext context, int capacity) {
     if (parts.isEmpty()) {
       return;
     }
@@ -87,14 +87,14 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     Channel channel = context.channel();
     boolean hasBacklog =
         channel.bytesBeforeUnwritable() < channel.config().getWriteBufferHighWaterMark();
-    pass(context, hasBacklog ? bytes : BATCH_BYTES);
+    writeBatch(context, hasBacklog ? bytes : BATCH_BYTES);
     context.flush();
   }
 
   @Override
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
     try {
-      pass(context, bytes);
+      writeBatch(context, bytes);
     } finally {
       context.close(promise); // Even if direct memory is exhausted.
     }
@@ -102,6 +102,6 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
-    pass(context, bytes);
+    writeBatch(context, bytes);
   }
 }

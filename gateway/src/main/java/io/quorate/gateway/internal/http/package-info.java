@@ -1,7 +1,5 @@
 /**
- * HTTP/1.1 and HTTP/2 on one port. For each request {@link
- * io.quorate.gateway.internal.http.HttpServer} makes an {@link
- * io.quorate.gateway.internal.http.Exchange}, which looks the same for both.
+ * The server for HTTP/1.1 and HTTP/2 on one port. {@link io.quorate.gateway.internal.http.HttpServer} represents each request as a protocol-independent {@link io.quorate.gateway.internal.http.Exchange}.
  */
 @NullMarked
 package io.quorate.gateway.internal.http;

@@ -20,7 +20,9 @@ public final class InvalidRequestException extends IllegalArgumentException {
     this.found = found;
   }
 
-  /** Both can quote the client's text, which may be as long as its message. */
+  /**
+   * Truncates a field path or value, which may quote arbitrarily long client input.
+   */
   private static String shortened(String text) {
     return text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX) + "…";
   }

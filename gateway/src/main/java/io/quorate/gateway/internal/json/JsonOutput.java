@@ -150,7 +150,8 @@ final class JsonOutput {
     } else if (isFloat) {
       ascii(Float.toString((float) value));
     } else if (magnitude >= 1e-3 && magnitude < 1e7 && (double) scaled / 1e8 == magnitude) {
-      // A decimal of at most 15 digits that rounds to the value is the only one, so the shortest.
+      // At most one decimal of up to 15 digits rounds to a given double, so this one is the
+      // shortest.
       ascii(value < 0 ? "-" : "").integer(scaled / 100_000_000).put('.').digits(scaled, 8);
       while (bytes[size - 1] == '0' && bytes[size - 2] != '.') {
         size--;

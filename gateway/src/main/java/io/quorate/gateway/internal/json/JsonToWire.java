@@ -232,7 +232,9 @@ final class JsonToWire {
     }
   }
 
-  /** Adds the parameters that the body has not led to, and checks the required fields. */
+  /**
+   * Writes the parameters that were not merged into the body's fields, and checks required fields.
+   */
   private void complete(MessageTable type, @Nullable Parameter parameters, byte[] state) {
     for (int i = 0; parameters != null && i < parameters.children().size(); i++) {
       Parameter parameter = parameters.children().get(i);

@@ -14,28 +14,27 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the rule for the method and path of a request, in one walk down a tree of segments.
- *
- * <p>Of several rules that match, the most specific one wins: from the left, literal text before
- * {@code *} before {@code **}. Text after the last colon is a verb if a rule with this verb
- * matches; else it belongs to the last segment. A rule replaces an earlier one of the same method
- * and path.
- *
- * <p>Immutable. A walk visits each node of the tree once at most.
- *
- * @param <R> what a rule stands for
+ * Matches the method and path of a request against a trie of path templates.
+ * 
+ * <p>The most specific rule wins: from left to right, a literal takes precedence over {@code *}, and {@code *} over {@code **}. Text after the last colon is a custom verb if a rule with that verb matches; otherwise it is part of the last segment. A rule replaces an earlier one with the same method and path.
+ * 
+ * <p>Immutable. A traversal visits each node at most once.
+ * @param <R> the value associated with a rule
  */
 public final class PathMatcher<R> {
-  /** A method of a rule for which all methods match. */
+  /**
+   * The wildcard that matches every HTTP method.
+   */
   public static final String ANY_METHOD = "*";
 
-  /** What became of a search. */
+  /**
+   * The result of matching a request.
+   */
   public sealed interface Result<R> {}
 
   /**
    * A rule matches.
-   *
-   * @param values of the variables, by the names of their fields
+   * @param values the values of the path variables, by field name
    */
   public record Found<R>(R rule, Map<String, String> values) implements Result<R> {}
 
@@ -106,13 +105,17 @@ public final class PathMatcher<R> {
       };
     }
 
-    /** The matcher. Nothing may be added after this. */
+    /**
+     * Returns the matcher. The builder must not be used afterwards.
+     */
     public PathMatcher<R> build() {
       return new PathMatcher<>(root, verbs);
     }
   }
 
-  /** A path that is searched for. */
+  /**
+   * The input of a traversal. {@code others} collects the methods of rules that match only the path.
+   */
   private record Search(List<String> segments, String verb, String method, Set<String> others) {}
 
   private final Node<R> root;
@@ -124,10 +127,9 @@ public final class PathMatcher<R> {
   }
 
   /**
-   * Searches.
-   *
-   * @param path as it was sent, without the query
-   * @throws IllegalArgumentException if an escape in it is wrong
+   * Finds the most specific rule for a request.
+   * @param path the percent-encoded path, without the query
+   * @throws IllegalArgumentException if it has an invalid escape or a {@code ..} segment
    */
   public Result<R> match(String method, String path) {
     if (!path.startsWith("/")) {
@@ -150,7 +152,9 @@ public final class PathMatcher<R> {
     return match(method, raw, "", others);
   }
 
-  /** Segments as they were sent. A slash at the end adds none. */
+  /**
+   * Splits a path into undecoded segments, ignoring a trailing slash.
+   */
   private static List<String> split(String path) {
     List<String> segments = new ArrayList<>();
     for (int from = 1; from < path.length(); ) {
@@ -166,7 +170,7 @@ public final class PathMatcher<R> {
     List<String> decoded = new ArrayList<>(raw);
     decoded.replaceAll(PercentCode::decode);
     if (decoded.contains("..")) {
-      // Some on the way to a service would go a folder up, and see another path.
+      // Prevent path traversal: a proxy or service could resolve ".." to a different path.
       throw new IllegalArgumentException(String.join("/", raw) + " (expected: no \"..\")");
     }
     Rule<R> found = find(root, 0, new Search(decoded, verb, method, others));
@@ -205,7 +209,7 @@ public final class PathMatcher<R> {
           variable.field(),
           variable.isOneSegment()
               ? decoded.get(variable.start())
-              : PercentCode.decodeButSlashes(String.join("/", raw.subList(variable.start(), end))));
+              : PercentCode.decodeExceptSlashes(String.join("/", raw.subList(variable.start(), end))));
     }
     return values;
   }

@@ -14,36 +14,42 @@ public record PathTemplate(List<String> segments, String verb, List<Variable> va
   /** Matches one segment. */
   public static final String ONE = "*";
 
-  /** Matches all segments that are left, also none. It is the last one. */
+  /**
+   * Matches zero or more remaining segments. Allowed only as the last segment.
+   */
   public static final String REST = "**";
 
-  /** {@link Variable#end} of a variable up to the end of the path. */
+  /**
+   * The {@link Variable#end} of a variable that extends to the end of the path.
+   */
   public static final int TO_THE_END = -1;
 
   /**
-   * A field of the request that the path sets.
-   *
-   * @param field its names from the message down, with dots
-   * @param start the first segment of its value
-   * @param end the segment after the last one, or {@link #TO_THE_END}
+   * A request field that is bound to a part of the path.
+   * @param field the dotted path of the field
+   * @param start the index of its first segment
+   * @param end the index after its last segment, or {@link #TO_THE_END}
    */
   public record Variable(String field, int start, int end) {
-    /** Whether its value is one segment, in which a slash can only be meant as text. */
+    /**
+     * Returns whether the variable spans one segment, in which case {@code %2F} is decoded too.
+     */
     boolean isOneSegment() {
       return end == start + 1;
     }
   }
 
-  /** Copies. */
+  /**
+   * Makes immutable copies of the lists.
+   */
   public PathTemplate {
     segments = List.copyOf(segments);
     variables = List.copyOf(variables);
   }
 
   /**
-   * Reads a template.
-   *
-   * @throws IllegalArgumentException if it has another form; the message names the column
+   * Parses a template.
+   * @throws IllegalArgumentException if it is malformed; the message names the column
    */
   public static PathTemplate parse(String text) {
     return new TemplateParser(text).parse();

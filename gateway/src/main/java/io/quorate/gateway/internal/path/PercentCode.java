@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Percent escapes of URLs, RFC 3986 §2.1: bytes of UTF-8. */
+/**
+ * Decodes percent-encoded UTF-8 in URLs (RFC 3986 §2.1).
+ */
 public final class PercentCode {
   private PercentCode() {}
 
@@ -26,15 +28,16 @@ public final class PercentCode {
     return decode(text, false, true);
   }
 
-  /** Decodes all but escaped slashes: a slash of the text remains apart from one of the path. */
-  static String decodeButSlashes(String text) {
+  /**
+   * Decodes all escapes except {@code %2F}, which stays distinct from a path separator.
+   */
+  static String decodeExceptSlashes(String text) {
     return decode(text, true, false);
   }
 
   /**
-   * Decodes.
-   *
-   * @throws IllegalArgumentException if an escape has no two digits, or what is decoded is no UTF-8
+   * Decodes percent escapes.
+   * @throws IllegalArgumentException if an escape is malformed or the result is not valid UTF-8
    */
   private static String decode(String text, boolean keepsSlashes, boolean isForm) {
     if (text.indexOf('%') < 0) {

@@ -42,7 +42,7 @@ final class TemplateParser {
       verb = literal("a verb");
     }
     if (at < text.length()) {
-      throw wrong("\"/\" or \":\"");
+      throw syntaxError("\"/\" or \":\"");
     }
     return new PathTemplate(segments, verb, variables);
   }
@@ -51,7 +51,7 @@ final class TemplateParser {
     segment(isInVariable);
     while (isNext('/')) {
       if (segments.getLast().equals(REST)) {
-        throw wrong("nothing after \"**\" but a verb");
+        throw syntaxError("nothing after \"**\" but a verb");
       }
       at++;
       segment(isInVariable);
@@ -83,7 +83,7 @@ final class TemplateParser {
     String field = text.substring(nameAt, at);
     if (variables.stream().anyMatch(other -> other.field().equals(field))) {
       at = nameAt;
-      throw wrong("another field than \"" + field + "\", which is set already");
+      throw syntaxError("another field than \"" + field + "\", which is set already");
     }
     int start = segments.size();
     if (isNext('=')) {
@@ -103,25 +103,27 @@ final class TemplateParser {
       at++;
     }
     if (at == from) {
-      throw wrong("the name of a field");
+      throw syntaxError("the name of a field");
     }
   }
 
-  private static boolean isIdentifier(char c, boolean isLater) {
+  private static boolean isIdentifier(char c, boolean allowsDigit) {
     return (c >= 'a' && c <= 'z')
         || (c >= 'A' && c <= 'Z')
         || c == '_'
-        || (isLater && c >= '0' && c <= '9');
+        || (allowsDigit && c >= '0' && c <= '9');
   }
 
-  /** Text of a path as RFC 3986 allows it, but for "*" and ":", which mean something here. */
+  /**
+   * Reads the path characters of RFC 3986, except "*" and ":", which are template syntax.
+   */
   private String literal(String expected) {
     StringBuilder literal = new StringBuilder();
     while (at < text.length()) {
       char c = text.charAt(at);
       if (c == '%') {
         if (!PercentCode.isEscape(text, at)) {
-          throw wrong("two hexadecimal digits after \"%\"");
+          throw syntaxError("two hexadecimal digits after \"%\"");
         }
         literal.append(text.substring(at, at + 3).toUpperCase(Locale.ROOT));
         at += 3;
@@ -133,7 +135,7 @@ final class TemplateParser {
       }
     }
     if (literal.isEmpty()) {
-      throw wrong(expected);
+      throw syntaxError(expected);
     }
     return literal.toString();
   }
@@ -150,12 +152,12 @@ final class TemplateParser {
 
   private void expect(char c) {
     if (!isNext(c)) {
-      throw wrong("\"" + c + "\"");
+      throw syntaxError("\"" + c + "\"");
     }
     at++;
   }
 
-  private IllegalArgumentException wrong(String expected) {
+  private IllegalArgumentException syntaxError(String expected) {
     String found = at < text.length() ? "\"" + text.charAt(at) + "\"" : "the end";
     return new IllegalArgumentException(
         "path: \"%s\", column %d: %s (expected: %s)".formatted(text, at + 1, found, expected));

@@ -1,7 +1,5 @@
 /**
- * From the method and path of a request to a rule of {@code google.api.http} and the values of its
- * variables: {@link io.quorate.gateway.internal.path.PathTemplate} is read once, {@link
- * io.quorate.gateway.internal.path.PathMatcher} finds it for each request.
+ * Path matching for {@code google.api.http} rules. A {@link io.quorate.gateway.internal.path.PathTemplate} is parsed once; {@link io.quorate.gateway.internal.path.PathMatcher} finds the rule for each request and extracts its path variables.
  */
 @NullMarked
 package io.quorate.gateway.internal.path;

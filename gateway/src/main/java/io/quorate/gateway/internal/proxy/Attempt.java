@@ -59,7 +59,9 @@ final class Attempt {
   private @Nullable HttpResponse response;
   private boolean isChosen;
 
-  /** What has arrived after the head while the policy was deciding: body parts, or a failure. */
+  /**
+   * The body parts, or the failure, that arrived while the policy was evaluating the response head.
+   */
   private final List<Object> held = new ArrayList<>();
 
   Attempt(
@@ -220,7 +222,8 @@ final class Attempt {
       if (status >= 500 && status != 501 && status != 505) {
         visit().failed();
       } else if (announcedBytes() == 0) {
-        visit().succeeded(); // A stream may never end. Any other body is judged when it does.
+        // A stream may never end. A body of known length counts once it ends.
+        visit().succeeded();
       }
       if (result == null) {
         call.choose(this);

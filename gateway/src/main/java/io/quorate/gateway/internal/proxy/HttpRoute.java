@@ -89,7 +89,9 @@ public record HttpRoute(
     return rules.stream().map(Rule::guard);
   }
 
-  /** Describes the route for people, with a line for each host and each rule. */
+  /**
+   * Returns a human-readable line for each host and each rule.
+   */
   public List<String> lines() {
     String canary = split.map(each -> ", canary " + each.target().text()).orElse("");
     Stream<String> own =

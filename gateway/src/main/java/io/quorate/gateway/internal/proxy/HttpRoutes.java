@@ -71,7 +71,9 @@ public final class HttpRoutes {
         .flatMap(each -> Stream.concat(Stream.of(each.stable), Stream.ofNullable(each.canary)));
   }
 
-  /** Describes the routes for people. */
+  /**
+   * Returns a human-readable description of the routes.
+   */
   public List<String> lines() {
     return bindings.stream()
         .map(Binding::route)

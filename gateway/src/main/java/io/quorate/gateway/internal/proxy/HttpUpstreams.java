@@ -89,16 +89,18 @@ public final class HttpUpstreams implements AutoCloseable {
     return policy;
   }
 
-  /** Closes everything that the table in force does not use. Requests in flight still complete. */
-  public void keep(HttpRoutes inForce) {
+  /**
+   * Closes everything that the active table does not use. Requests in flight still complete.
+   */
+  public void keep(HttpRoutes active) {
     Set<Upstream> used =
-        inForce.backends().map(HttpRoutes.Backend::upstream).collect(Collectors.toSet());
+        active.backends().map(HttpRoutes.Backend::upstream).collect(Collectors.toSet());
     upstreams.values().stream().filter(each -> !used.contains(each)).forEach(Upstream::close);
     upstreams.values().retainAll(used);
     policies
         .values()
         .retainAll(
-            inForce
+            active
                 .backends()
                 .flatMap(each -> Stream.ofNullable(each.policy()))
                 .collect(Collectors.toSet()));

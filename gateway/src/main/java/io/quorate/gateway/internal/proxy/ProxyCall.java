@@ -39,7 +39,9 @@ import org.slf4j.LoggerFactory;
 final class ProxyCall implements Exchange.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ProxyCall.class);
 
-  /** More than back-pressure lets through, except within the window of an HTTP/2 stream. */
+  /**
+   * The backlog above which an upload is rejected when buffers are scarce. Under back-pressure only an HTTP/2 stream, with its larger window, can exceed it.
+   */
   private static final int UNCONSUMED_BYTES_SMALL = 16 << 10;
 
   private final Exchange exchange;
@@ -78,7 +80,7 @@ final class ProxyCall implements Exchange.Listener {
     ProxyCall call = new ProxyCall(exchange, binding);
     Metadata credentials = AccessControl.credentials(exchange);
     CompletableFuture<Void> check = binding.guard().check(exchange, credentials);
-    Runnable next = () -> call.checked(check, target, credentials);
+    Runnable next = () -> call.onAccessChecked(check, target, credentials);
     if (check.isDone()) {
       call.onLoop(next);
     } else {
@@ -102,7 +104,7 @@ final class ProxyCall implements Exchange.Listener {
     }
   }
 
-  private void checked(CompletableFuture<Void> check, String target, Metadata admitted) {
+  private void onAccessChecked(CompletableFuture<Void> check, String target, Metadata admitted) {
     if (isOver) {
       return;
     }
@@ -214,7 +216,7 @@ final class ProxyCall implements Exchange.Listener {
                   return outcome;
                 });
     policyCall = result;
-    var unused = result.whenComplete((winner, failure) -> onLoop(() -> decided(winner, failure)));
+    var unused = result.whenComplete((winner, failure) -> onLoop(() -> onPolicyResult(winner, failure)));
   }
 
   /** Neither a slow client nor an ejected endpoint may open the circuit breaker for all others. */
@@ -241,7 +243,7 @@ final class ProxyCall implements Exchange.Listener {
     }
   }
 
-  private void decided(@Nullable Attempt winner, @Nullable Throwable failure) {
+  private void onPolicyResult(@Nullable Attempt winner, @Nullable Throwable failure) {
     policyCall = null;
     if (isOver) {
       return;

@@ -39,7 +39,9 @@ record RequestHead(
   private static final AsciiString PROTO = AsciiString.cached("x-forwarded-proto");
   private static final AsciiString PREFIX = AsciiString.cached("x-forwarded-prefix");
 
-  /** Headers that are written anew or not at all. CGI servers would use "proxy" as their proxy. */
+  /**
+   * Headers that the gateway regenerates or drops. CGI servers would turn {@code proxy} into the variable {@code HTTP_PROXY} (the httpoxy vulnerability).
+   */
   private static final Set<AsciiString> REPLACED =
       Http1Headers.names(
           "content-length",

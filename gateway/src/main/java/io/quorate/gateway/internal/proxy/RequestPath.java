@@ -8,13 +8,9 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * A path, or a prefix of whole segments, in the two extremes of how servers read it. A request is
- * forwarded only if both readings select the same route and rule, so no spelling can avoid a rule
- * and none can borrow a more permissive one.
- *
+ * A path, or a prefix of whole segments, in both its literal and its fully normalized form. Servers differ in how far they normalize paths. A request is therefore forwarded only if both forms select the same route and rule, so that an alternative spelling cannot bypass access control.
  * @param literal as it was sent, with all escapes in upper case
- * @param lenient decoded, without letter case, empty segments and {@code ;parameters}, and with
- *     backslashes and escaped slashes as separators
+ * @param lenient decoded and case-folded, without empty segments and {@code ;parameters}, and with backslashes and escaped slashes as separators
  */
 public record RequestPath(String literal, String lenient) {
   private static final Pattern SEPARATOR = Pattern.compile("[/\\\\]");
@@ -107,7 +103,9 @@ public record RequestPath(String literal, String lenient) {
         "\"%s\" (expected: %s)".formatted(PercentText.ofBytes(sent), expected));
   }
 
-  /** Returns whether this prefix consists of the first segments of a path, in one reading. */
+  /**
+   * Returns whether a path starts with this prefix's segments, in the literal or the lenient form.
+   */
   public boolean covers(RequestPath path, boolean isLenient) {
     String prefix = isLenient ? lenient : literal;
     String whole = isLenient ? path.lenient : path.literal;

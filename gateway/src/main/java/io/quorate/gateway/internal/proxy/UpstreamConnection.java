@@ -343,7 +343,9 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
       return attempt == null || attempt.isBodiless(((HttpResponse) message).status().code());
     }
 
-    /** Older versions of Netty would drop {@code Content-Length} and go on. */
+    /**
+     * Rejects ambiguous framing, which older Netty versions would accept.
+     */
     @Override
     protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {
       throw new IllegalArgumentException("both Transfer-Encoding and Content-Length");

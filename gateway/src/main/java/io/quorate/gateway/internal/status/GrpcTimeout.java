@@ -10,10 +10,9 @@ public final class GrpcTimeout {
   private GrpcTimeout() {}
 
   /**
-   * Reads the header.
-   *
-   * @return nothing if it is empty, or longer than 292 years
-   * @throws IllegalArgumentException if it has another form
+   * Parses the header.
+   * @return empty if the header is empty or the timeout exceeds about 292 years
+   * @throws IllegalArgumentException if it is malformed
    */
   public static Optional<Duration> parse(String header) {
     if (header.isEmpty()) {

@@ -2,11 +2,15 @@ package io.quorate.gateway.internal.status;
 
 import com.google.rpc.Code;
 
-/** The HTTP status of each gRPC status, by the comments of {@code google/rpc/code.proto}. */
+/**
+ * Maps gRPC status codes to HTTP status codes, as documented in {@code google/rpc/code.proto}.
+ */
 public final class HttpStatusCode {
   private HttpStatusCode() {}
 
-  /** The status code of a response that ends so; a code that nobody knows is an error. */
+  /**
+   * Returns the HTTP status for a gRPC code, or 500 for an unrecognized one.
+   */
   public static int of(Code code) {
     return switch (code) {
       case OK -> 200;

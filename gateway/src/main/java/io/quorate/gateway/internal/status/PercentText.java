@@ -5,13 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.HexFormat;
 
-/** ASCII without spaces at its ends or control characters, with percent escapes for the rest. */
+/**
+ * Percent-encodes text to printable ASCII, for use in headers, URLs and log lines.
+ */
 public final class PercentText {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   private PercentText() {}
 
-  /** As {@code grpc-message} has it. */
+  /**
+   * Encodes text as percent-escaped UTF-8, the format of the {@code grpc-message} trailer.
+   */
   public static String encode(String text) {
     String encoded = escape(new String(text.getBytes(UTF_8), ISO_8859_1).replace("%", "%25"), ' ');
     // HTTP strips the spaces around a value, which would turn the name "admin " into "admin".
@@ -21,9 +25,8 @@ public final class PercentText {
   }
 
   /**
-   * Escapes what a URL must not hold: spaces, control characters and bytes beyond ASCII.
-   *
-   * @param sent a character for each byte; its own escapes stay
+   * Escapes spaces, control characters and non-ASCII bytes, which a URL must not contain.
+   * @param sent one character per byte; existing escapes are kept
    */
   public static String ofBytes(String sent) {
     return escape(sent, '!');

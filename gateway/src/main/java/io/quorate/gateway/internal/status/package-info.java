@@ -1,4 +1,6 @@
-/** What gRPC says in statuses and headers, as HTTP says it. */
+/**
+ * The HTTP representation of gRPC status codes, status messages and timeouts.
+ */
 @NullMarked
 package io.quorate.gateway.internal.status;
 
