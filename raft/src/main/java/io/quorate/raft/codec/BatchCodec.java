@@ -8,7 +8,7 @@ import io.quorate.raft.log.Payload;
 import java.nio.ByteBuffer;
 
 /**
- * An {@link EntryBatch} as bytes: a header of a fixed size, then the payload. Format version 1, all
+ * Encodes and decodes an {@link EntryBatch} as a fixed-size header followed by the payload. Format version 1, all
  * numbers big-endian:
  *
  * <pre>
@@ -43,7 +43,7 @@ public final class BatchCodec {
   private static final byte COMMANDS = 1;
   private static final byte NEW_TERM = 2;
   private static final byte CONFIGURATION = 3;
-  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
+  private static final ByteBuffer EMPTY = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
   private BatchCodec() {}
 
@@ -90,7 +90,7 @@ public final class BatchCodec {
   public static ByteBuffer payload(EntryBatch batch) {
     return switch (batch.payload()) {
       case Payload.Commands commands -> commands.bytes().slice().asReadOnlyBuffer();
-      case Payload.NewTerm newTerm -> NOTHING.duplicate();
+      case Payload.NewTerm newTerm -> EMPTY.duplicate();
       case Payload.Configuration configuration -> {
         int length = MembershipCodec.encodedBytes(configuration.membership());
         ByteBuffer bytes = ByteBuffer.allocate(length);
@@ -144,7 +144,8 @@ public final class BatchCodec {
     if (source.remaining() < HEADER_BYTES) {
       throw new CodecException("header", source.remaining() + " bytes", ">= " + HEADER_BYTES);
     }
-    ByteBuffer header = source.slice(source.position(), HEADER_BYTES); // Big-endian by contract.
+    // A slice is always big-endian, whatever the byte order of the source.
+    ByteBuffer header = source.slice(source.position(), HEADER_BYTES);
     int version = header.get() & 0xFF;
     if (version != VERSION) {
       throw new CodecException("version", version, "" + VERSION);
@@ -188,9 +189,9 @@ public final class BatchCodec {
     return payload;
   }
 
-  private static long requireAtLeast(String field, long value, long least) {
-    if (value < least) {
-      throw new CodecException(field, value, ">= " + least);
+  private static long requireAtLeast(String field, long value, long minimum) {
+    if (value < minimum) {
+      throw new CodecException(field, value, ">= " + minimum);
     }
     return value;
   }

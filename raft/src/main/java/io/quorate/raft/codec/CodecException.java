@@ -1,15 +1,18 @@
 package io.quorate.raft.codec;
 
-/** Bytes that do not follow their format. Names the field, its value and the rule it breaks. */
+/**
+ * Signals that bytes do not conform to their binary format. The message contains the field, its value and the rule that it violates.
+ */
 public final class CodecException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final String field;
 
   /**
-   * @param field which part of the format
-   * @param value what was found there
-   * @param rule what was expected
+   * Creates an exception for an invalid field.
+   * @param field the name of the field
+   * @param value the value that was found
+   * @param rule a description of the valid values
    */
   public CodecException(String field, Object value, String rule) {
     super("%s: %s (expected: %s)".formatted(field, value, rule));

@@ -45,7 +45,9 @@ public final class CommandList {
     return new Payload.Commands(commands.size(), packed.flip());
   }
 
-  /** The same for arrays. */
+  /**
+   * Packs commands that are given as byte arrays; see {@link #pack}.
+   */
   public static Payload.Commands packArrays(List<byte[]> commands) {
     return pack(commands.stream().map(ByteBuffer::wrap).toList());
   }
@@ -57,26 +59,26 @@ public final class CommandList {
    */
   public static Iterable<ByteBuffer> unpack(Payload.Commands commands) {
     requireNonNull(commands, "commands");
-    return () -> new Unpacking(commands.count(), commands.bytes().slice().asReadOnlyBuffer());
+    return () -> new CommandIterator(commands.count(), commands.bytes().slice().asReadOnlyBuffer());
   }
 
-  private static final class Unpacking implements Iterator<ByteBuffer> {
+  private static final class CommandIterator implements Iterator<ByteBuffer> {
     private final int count;
     private final ByteBuffer bytes;
-    private int given;
+    private int returned;
 
-    Unpacking(int count, ByteBuffer bytes) {
+    CommandIterator(int count, ByteBuffer bytes) {
       this.count = count;
       this.bytes = bytes;
     }
 
     @Override
     public boolean hasNext() {
-      if (given == count && bytes.hasRemaining()) {
+      if (returned == count && bytes.hasRemaining()) {
         throw new CodecException(
             "commands", bytes.remaining() + " bytes after the last", "none after " + count);
       }
-      return given < count;
+      return returned < count;
     }
 
     @Override
@@ -86,7 +88,7 @@ public final class CommandList {
       }
       if (bytes.remaining() < Integer.BYTES) {
         throw new CodecException(
-            "commands", given, "%d, of which the bytes end early".formatted(count));
+            "commands", returned, "%d, of which the bytes end early".formatted(count));
       }
       int length = bytes.getInt();
       if (length < 0 || length > bytes.remaining()) {
@@ -95,7 +97,7 @@ public final class CommandList {
       }
       ByteBuffer command = bytes.slice(bytes.position(), length);
       bytes.position(bytes.position() + length);
-      given++;
+      returned++;
       return command;
     }
   }

@@ -9,7 +9,7 @@ import io.quorate.raft.log.Payload;
 import java.nio.ByteBuffer;
 
 /**
- * A {@link Message} as bytes. Format version 1, all numbers big-endian:
+ * Encodes and decodes a {@link Message}. Format version 1, all numbers big-endian:
  *
  * <pre>
  *   offset  bytes
@@ -144,7 +144,8 @@ public final class MessageCodec {
    * @throws CodecException if it is not exactly one message
    */
   public static Message decode(ByteBuffer source) {
-    ByteBuffer bytes = source.slice(); // Big-endian by contract.
+    // A slice is always big-endian, whatever the byte order of the source.
+    ByteBuffer bytes = source.slice();
     Message message = MessageFields.read(bytes);
     if (bytes.hasRemaining()) {
       throw new CodecException("message", bytes.remaining() + " more bytes", "none after it");

@@ -7,7 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The fields of messages, in the format of {@link MessageCodec}. */
+/**
+ * Writes, reads and validates the fields of messages, in the format of {@link MessageCodec}.
+ */
 final class MessageFields {
   /** The size of an {@link Message.Append} without batches. */
   static final int APPEND_BYTES = MessageCodec.BYTES_MIN + 4 * Long.BYTES + Integer.BYTES;
@@ -29,55 +31,57 @@ final class MessageFields {
 
   private MessageFields() {}
 
-  /** All of a message but the batches of an {@link Message.Append}. */
+  /**
+   * Writes all fields of a message, except for the batches of an {@link Message.Append}.
+   */
   static void put(Message message, ByteBuffer target) {
     switch (message) {
       case Message.PreVote m ->
-          head(target, PRE_VOTE, false, m.term()).putLong(m.lastIndex()).putLong(m.lastTerm());
-      case Message.PreVoteReply m -> head(target, PRE_VOTE_REPLY, m.granted(), m.term());
+          putHeader(target, PRE_VOTE, false, m.term()).putLong(m.lastIndex()).putLong(m.lastTerm());
+      case Message.PreVoteReply m -> putHeader(target, PRE_VOTE_REPLY, m.granted(), m.term());
       case Message.RequestVote m ->
-          head(target, REQUEST_VOTE, m.transfer(), m.term())
+          putHeader(target, REQUEST_VOTE, m.transfer(), m.term())
               .putLong(m.lastIndex())
               .putLong(m.lastTerm());
-      case Message.VoteReply m -> head(target, VOTE_REPLY, m.granted(), m.term());
+      case Message.VoteReply m -> putHeader(target, VOTE_REPLY, m.granted(), m.term());
       case Message.Append m ->
-          head(target, APPEND, false, m.term())
+          putHeader(target, APPEND, false, m.term())
               .putLong(m.previousIndex())
               .putLong(m.previousTerm())
               .putLong(m.commitIndex())
               .putLong(m.boot())
               .putInt(m.batches().size());
       case Message.AppendAck m ->
-          head(target, APPEND_ACK, false, m.term())
+          putHeader(target, APPEND_ACK, false, m.term())
               .putLong(m.matchIndex())
               .putLong(m.commitIndex())
               .putLong(m.boot());
       case Message.AppendReject m ->
-          head(target, APPEND_REJECT, false, m.term())
+          putHeader(target, APPEND_REJECT, false, m.term())
               .putLong(m.previousIndex())
               .putLong(m.hintIndex())
               .putLong(m.hintTerm())
               .putLong(m.boot());
       case Message.Heartbeat m ->
-          head(target, HEARTBEAT, false, m.term()).putLong(m.round()).putInt(m.priority());
+          putHeader(target, HEARTBEAT, false, m.term()).putLong(m.round()).putInt(m.priority());
       case Message.HeartbeatAck m ->
-          head(target, HEARTBEAT_ACK, false, m.term()).putLong(m.round()).putInt(m.priority());
-      case Message.TermIsOver m -> head(target, TERM_IS_OVER, false, m.term());
+          putHeader(target, HEARTBEAT_ACK, false, m.term()).putLong(m.round()).putInt(m.priority());
+      case Message.TermIsOver m -> putHeader(target, TERM_IS_OVER, false, m.term());
       case Message.InstallSnapshot m -> {
-        head(target, INSTALL_SNAPSHOT, false, m.term())
+        putHeader(target, INSTALL_SNAPSHOT, false, m.term())
             .putLong(m.mark().index())
             .putLong(m.mark().term())
             .putLong(m.boot());
         MembershipCodec.encode(m.mark().membership(), target);
       }
-      case Message.TimeoutNow m -> head(target, TIMEOUT_NOW, false, m.term());
-      case Message.ReadIndex m -> head(target, READ_INDEX, false, m.term()).putLong(m.request());
+      case Message.TimeoutNow m -> putHeader(target, TIMEOUT_NOW, false, m.term());
+      case Message.ReadIndex m -> putHeader(target, READ_INDEX, false, m.term()).putLong(m.request());
       case Message.ReadIndexReply m ->
-          head(target, READ_INDEX_REPLY, false, m.term()).putLong(m.request()).putLong(m.index());
+          putHeader(target, READ_INDEX_REPLY, false, m.term()).putLong(m.request()).putLong(m.index());
     }
   }
 
-  private static ByteBuffer head(ByteBuffer target, byte kind, boolean flag, long term) {
+  private static ByteBuffer putHeader(ByteBuffer target, byte kind, boolean flag, long term) {
     return target
         .put((byte) MessageCodec.VERSION)
         .put(kind)
@@ -87,9 +91,8 @@ final class MessageFields {
   }
 
   /**
-   * Reads a message, batches included, and moves the position after it.
-   *
-   * @throws CodecException if there is none
+   * Reads a message, including its batches, and advances the position past it.
+   * @throws CodecException if the source does not begin with a valid message
    */
   static Message read(ByteBuffer source) {
     if (source.remaining() < MessageCodec.BYTES_MIN) {
@@ -106,58 +109,58 @@ final class MessageFields {
     if (zero != 0) {
       throw new CodecException("zero", zero, "0");
     }
-    long term = natural("term", source);
+    long term = nonNegative("term", source);
     return switch (kind) {
       case PRE_VOTE ->
-          new Message.PreVote(term, natural("lastIndex", source), natural("lastTerm", source));
+          new Message.PreVote(term, nonNegative("lastIndex", source), nonNegative("lastTerm", source));
       case PRE_VOTE_REPLY -> new Message.PreVoteReply(term, flag);
       case REQUEST_VOTE ->
           new Message.RequestVote(
-              term, natural("lastIndex", source), natural("lastTerm", source), flag);
+              term, nonNegative("lastIndex", source), nonNegative("lastTerm", source), flag);
       case VOTE_REPLY -> new Message.VoteReply(term, flag);
       case APPEND -> append(term, source);
       case APPEND_ACK ->
           new Message.AppendAck(
               term,
-              natural("matchIndex", source),
-              natural("commitIndex", source),
-              natural("boot", source));
+              nonNegative("matchIndex", source),
+              nonNegative("commitIndex", source),
+              nonNegative("boot", source));
       case APPEND_REJECT ->
           new Message.AppendReject(
               term,
-              natural("previousIndex", source),
-              natural("hintIndex", source),
-              natural("hintTerm", source),
-              natural("boot", source));
+              nonNegative("previousIndex", source),
+              nonNegative("hintIndex", source),
+              nonNegative("hintTerm", source),
+              nonNegative("boot", source));
       case HEARTBEAT ->
-          new Message.Heartbeat(term, natural("round", source), number("priority", source));
+          new Message.Heartbeat(term, nonNegative("round", source), readInt("priority", source));
       case HEARTBEAT_ACK ->
-          new Message.HeartbeatAck(term, natural("round", source), number("priority", source));
+          new Message.HeartbeatAck(term, nonNegative("round", source), readInt("priority", source));
       case TERM_IS_OVER -> new Message.TermIsOver(term);
       case INSTALL_SNAPSHOT -> installSnapshot(term, source);
       case TIMEOUT_NOW -> new Message.TimeoutNow(term);
-      case READ_INDEX -> new Message.ReadIndex(term, any("request", source));
+      case READ_INDEX -> new Message.ReadIndex(term, readLong("request", source));
       case READ_INDEX_REPLY ->
-          new Message.ReadIndexReply(term, any("request", source), natural("index", source));
+          new Message.ReadIndexReply(term, readLong("request", source), nonNegative("index", source));
       default ->
           throw new CodecException("kind", kind, "%d..%d".formatted(PRE_VOTE, READ_INDEX_REPLY));
     };
   }
 
   private static boolean flag(byte kind, byte flag) {
-    boolean meant = kind == PRE_VOTE_REPLY || kind == REQUEST_VOTE || kind == VOTE_REPLY;
-    if (flag != 0 && (flag != 1 || !meant)) {
-      throw new CodecException("flag", flag, meant ? "0 or 1" : "0");
+    boolean hasFlag = kind == PRE_VOTE_REPLY || kind == REQUEST_VOTE || kind == VOTE_REPLY;
+    if (flag != 0 && (flag != 1 || !hasFlag)) {
+      throw new CodecException("flag", flag, hasFlag ? "0 or 1" : "0");
     }
     return flag == 1;
   }
 
   private static Message append(long term, ByteBuffer source) {
-    long previousIndex = natural("previousIndex", source);
-    long previousTerm = natural("previousTerm", source);
-    long commitIndex = natural("commitIndex", source);
-    long boot = natural("boot", source);
-    int count = number("batches", source);
+    long previousIndex = nonNegative("previousIndex", source);
+    long previousTerm = nonNegative("previousTerm", source);
+    long commitIndex = nonNegative("commitIndex", source);
+    long boot = nonNegative("boot", source);
+    int count = readInt("batches", source);
     if (count < 0 || count > source.remaining() / BatchCodec.HEADER_BYTES) {
       throw new CodecException("batches", count, "as many as there are bytes for");
     }
@@ -181,9 +184,9 @@ final class MessageFields {
   }
 
   private static Message installSnapshot(long term, ByteBuffer source) {
-    long index = natural("mark.index", source);
-    long markTerm = natural("mark.term", source);
-    long boot = natural("boot", source);
+    long index = nonNegative("mark.index", source);
+    long markTerm = nonNegative("mark.term", source);
+    long boot = nonNegative("boot", source);
     if ((index == 0) != (markTerm == 0)) {
       throw new CodecException("mark.term", markTerm, ">= 1, or 0 at index 0");
     }
@@ -191,22 +194,22 @@ final class MessageFields {
         term, new SnapshotMark(index, markTerm, MembershipCodec.decode(source)), boot);
   }
 
-  private static long natural(String field, ByteBuffer source) {
-    long value = any(field, source);
+  private static long nonNegative(String field, ByteBuffer source) {
+    long value = readLong(field, source);
     if (value < 0) {
       throw new CodecException(field, value, ">= 0");
     }
     return value;
   }
 
-  private static long any(String field, ByteBuffer source) {
+  private static long readLong(String field, ByteBuffer source) {
     if (source.remaining() < Long.BYTES) {
       throw new CodecException(field, source.remaining() + " bytes", "" + Long.BYTES);
     }
     return source.getLong();
   }
 
-  private static int number(String field, ByteBuffer source) {
+  private static int readInt(String field, ByteBuffer source) {
     if (source.remaining() < Integer.BYTES) {
       throw new CodecException(field, source.remaining() + " bytes", "" + Integer.BYTES);
     }

@@ -5,7 +5,7 @@ import io.quorate.raft.core.StartMessage;
 import java.nio.ByteBuffer;
 
 /**
- * A {@link StartMessage} as bytes, in the format of {@link MessageCodec}: version, kind, flag and
+ * Encodes and decodes a {@link StartMessage} of the start handshake, in the format of {@link MessageCodec}: version, kind, flag and
  * term, then numbers of 8 bytes. Part of version 2 of the wire format.
  *
  * <pre>
@@ -24,12 +24,16 @@ public final class StartCodec {
 
   private StartCodec() {}
 
-  /** Whether the next message of a source is one of these; moves nothing. */
+  /**
+   * Returns whether the next message is a {@link StartMessage}, without changing the buffer's position.
+   */
   public static boolean isNext(ByteBuffer source) {
     return source.remaining() > 1 && source.get(source.position() + 1) >= STARTED;
   }
 
-  /** The encoded message. */
+  /**
+   * Encodes a message into a new buffer.
+   */
   public static ByteBuffer encode(StartMessage message) {
     return switch (message) {
       case StartMessage.Started m ->
@@ -83,20 +87,20 @@ public final class StartCodec {
     if (zero != 0) {
       throw new CodecException("zero", zero, "0");
     }
-    long term = natural("term", source);
-    long boot = natural("boot", source);
+    long term = nonNegative("term", source);
+    long boot = nonNegative("boot", source);
     return kind == STARTED
         ? new StartMessage.Started(
             term,
             boot,
-            natural("remembered", source),
-            natural("since", source),
+            nonNegative("remembered", source),
+            nonNegative("since", source),
             flag == 1,
-            natural("round", source))
-        : new StartMessage.StartKnown(term, boot, natural("at", source), flag == 1);
+            nonNegative("round", source))
+        : new StartMessage.StartKnown(term, boot, nonNegative("at", source), flag == 1);
   }
 
-  private static long natural(String field, ByteBuffer source) {
+  private static long nonNegative(String field, ByteBuffer source) {
     long value = source.getLong();
     if (value < 0) {
       throw new CodecException(field, value, ">= 0");

@@ -30,7 +30,9 @@ final class Background implements AutoCloseable {
                 task -> Thread.ofPlatform().daemon().name("quorate-raft-store").unstarted(task));
   }
 
-  /** Each caller has at most one task outstanding, so the queue is bounded by their number. */
+  /**
+   * Queues a task. The queue needs no limit, because each caller has at most one task waiting.
+   */
   void execute(Runnable task) {
     if (thread == null) {
       tasks.add(task);
@@ -43,7 +45,9 @@ final class Background implements AutoCloseable {
     }
   }
 
-  /** Returns when the tasks so far have run. */
+  /**
+   * Blocks until all previously submitted tasks have run.
+   */
   void drain() {
     if (thread == null) {
       pump();
@@ -58,7 +62,9 @@ final class Background implements AutoCloseable {
     }
   }
 
-  /** Runs the tasks that are queued, then ends. */
+  /**
+   * Runs the queued tasks, then shuts down the thread.
+   */
   @Override
   public void close() {
     if (thread == null) {
@@ -67,10 +73,10 @@ final class Background implements AutoCloseable {
     }
     thread.shutdown();
     boolean interrupted = false;
-    boolean ended = false;
-    while (!ended) {
+    boolean terminated = false;
+    while (!terminated) {
       try {
-        ended = thread.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+        terminated = thread.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
       } catch (InterruptedException e) {
         interrupted = true;
       }

@@ -4,17 +4,14 @@ import io.quorate.raft.log.SnapshotMark;
 import java.util.List;
 
 /**
- * The whole state of a group besides its batches, in one record. Records before {@code neededFrom}
- * in the log are obsolete for the group, whether they are readable or not.
- *
- * @param baseIndex the last compacted entry of the group's log
- * @param baseTerm its term
- * @param state term, vote, boot and flags
- * @param neededFrom the position of the oldest batch that is needed, or of the record itself
+ * A log record with the complete state of a group, except for its batches. The group's records before {@code neededFrom} are obsolete, so they may be deleted, and corruption among them is harmless.
+ * @param baseIndex the index of the last compacted entry
+ * @param baseTerm the term of that entry
+ * @param state the term, vote, boot number and flags
+ * @param neededFrom the position of the oldest batch that is still needed, or of this record if there is none
  * @param snapshot the snapshot from which the group's state is restored
- * @param lastIndex the last entry of the group's log at this point: later entries in records before
- *     this one are dropped
- * @param repaired the unreadable ranges of the log that this checkpoint settles
+ * @param lastIndex the last index of the group's log at this point; recovery discards entries beyond it that it found in earlier records
+ * @param repaired the unreadable ranges of the log whose effects this checkpoint already reflects, and which later recoveries can therefore ignore
  */
 record Checkpoint(
     long baseIndex,
@@ -23,14 +20,16 @@ record Checkpoint(
     long neededFrom,
     SnapshotMark snapshot,
     long lastIndex,
-    List<Stretch> repaired) {
+    List<CorruptRange> repaired) {
 
-  /** The most ranges that one checkpoint may name. */
-  static final int STRETCHES_MAX = 64;
+  /**
+   * The maximum number of repaired ranges in one checkpoint.
+   */
+  static final int REPAIRED_RANGES_MAX = 64;
 
   /** An unreadable range of log positions, from {@code start} to {@code end}. */
-  record Stretch(long start, long end) {
-    boolean contains(Stretch other) {
+  record CorruptRange(long start, long end) {
+    boolean contains(CorruptRange other) {
       return start <= other.start && other.end <= end;
     }
   }
@@ -39,7 +38,7 @@ record Checkpoint(
     repaired = List.copyOf(repaired);
   }
 
-  boolean repairs(Stretch stretch) {
-    return repaired.stream().anyMatch(each -> each.contains(stretch));
+  boolean repairs(CorruptRange range) {
+    return repaired.stream().anyMatch(each -> each.contains(range));
   }
 }

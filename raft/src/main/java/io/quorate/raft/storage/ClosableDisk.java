@@ -8,7 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
-/** A disk that takes no change after {@link #close}, also not through a file that is still open. */
+/**
+ * A disk that rejects all modifications after {@link #close}, including writes to files that are still open. This keeps a snapshot task that outlives its group from changing the directory.
+ */
 final class ClosableDisk implements ForwardingDisk {
   private static final int WRITE_WAIT_SECONDS = 2;
 
@@ -67,7 +69,9 @@ final class ClosableDisk implements ForwardingDisk {
     change(() -> disk.delete(name));
   }
 
-  /** Waits a moment for system calls that have begun. */
+  /**
+   * Rejects further modifications, and waits briefly for those in progress to finish.
+   */
   void close() {
     closed = true;
     try {

@@ -23,10 +23,14 @@ import org.jspecify.annotations.Nullable;
  * only while the node still leads the same term.
  */
 public final class EntryRange {
-  /** Up to this many bytes of other groups' records are read along, to save a disk operation. */
+  /**
+   * The largest gap between two batches that is read through instead of starting a new disk read.
+   */
   private static final long SKIP_BYTES_MAX = 64 << 10;
 
-  /** A batch, or its position on disk. */
+  /**
+   * The position of a batch in the shared log, and the batch itself if it is cached.
+   */
   record Part(long firstIndex, long term, long start, @Nullable EntryBatch batch) {}
 
   private final WriteAheadLog wal;
@@ -99,7 +103,9 @@ public final class EntryRange {
     return batches;
   }
 
-  /** Reads the batches from {@code begin} on that are close together on disk. */
+  /**
+   * Reads, in one sequential scan, the batches from {@code begin} on that are close together on disk. Returns the index of the first part that was not read.
+   */
   private int readRun(int begin, List<EntryBatch> batches) {
     int[] next = {begin};
     try {
@@ -116,8 +122,8 @@ public final class EntryRange {
           });
     } catch (IllegalArgumentException truncated) {
       throw gone(next[0], Reason.COMPACTED, truncated);
-    } catch (WalCorruptException | CodecException rotten) {
-      throw gone(next[0], Reason.DAMAGED, rotten);
+    } catch (WalCorruptException | CodecException corrupt) {
+      throw gone(next[0], Reason.DAMAGED, corrupt);
     } catch (WalUnavailableException e) {
       if (wal.firstPosition() > parts[next[0]].start) {
         throw gone(next[0], Reason.COMPACTED, e);

@@ -11,7 +11,9 @@ import java.util.ArrayDeque;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The events of one group in the shared log, in order. */
+/**
+ * Collects the records of one group, in log order, while the shared log is replayed during recovery. It tracks the latest term and vote, and builds the events from which {@link LogFold} reconstructs the group's log.
+ */
 final class GroupEvents {
   private final UnaryOperator<EntryBatch> withoutBytes;
   private final ArrayDeque<LogEvent> events = new ArrayDeque<>();
@@ -20,11 +22,13 @@ final class GroupEvents {
   private @Nullable SnapshotMark snapshot;
   private boolean known;
 
-  /** Where a {@link Rewrite} began whose checkpoint has not come yet; otherwise -1. */
+  /**
+   * The position of a {@link Rewrite} whose checkpoint has not been read yet, or -1 if there is none.
+   */
   private long rewriteStart = -1;
 
   /** Whether the last readable state is known to be the latest one. */
-  private boolean stateWhole;
+  private boolean stateCurrent;
 
   /** Whether at least the latest term and vote are known. */
   private boolean voteKnown;
@@ -41,13 +45,13 @@ final class GroupEvents {
    *
    * @throws CodecException if this release cannot have written it
    */
-  void take(WalRecord found) {
+  void addRecord(WalRecord found) {
     known = true;
     ByteBuffer payload = ByteBuffer.wrap(found.payload());
     switch (found.type()) {
       case StoreRecords.STATE -> {
         if (rewriteStart < 0) {
-          takeState(StoreRecords.state(found.word0(), found.word1(), payload));
+          setState(StoreRecords.state(found.word0(), found.word1(), payload));
         }
       }
       case StoreRecords.BATCH -> {
@@ -76,7 +80,9 @@ final class GroupEvents {
     }
   }
 
-  /** Forgets the copies of a rewrite that has not ended; the originals are still there. */
+  /**
+   * Discards the copies made by an unfinished rewrite. The original batches are still in the log.
+   */
   void abandonRewrite() {
     while (rewriteStart >= 0 && !events.isEmpty() && events.getLast().start() > rewriteStart) {
       events.removeLast();
@@ -84,9 +90,9 @@ final class GroupEvents {
     rewriteStart = -1;
   }
 
-  private void takeState(GroupState found) {
+  private void setState(GroupState found) {
     state = found;
-    stateWhole = true;
+    stateCurrent = true;
     voteKnown = true;
   }
 
@@ -100,7 +106,7 @@ final class GroupEvents {
       abandonRewrite();
     }
     rewriteStart = -1;
-    takeState(checkpoint.state());
+    setState(checkpoint.state());
     snapshot = checkpoint.snapshot();
     while (!events.isEmpty() && events.getFirst().end() <= checkpoint.neededFrom()) {
       events.removeFirst();
@@ -109,18 +115,19 @@ final class GroupEvents {
   }
 
   /** Adds a record whose payload is corrupt: only its type and header words are known. */
-  void lose(LostRange.Name name) {
+  void addCorruptRecord(LostRange.Name name) {
     known = true;
     long start = name.start();
     long end = name.end();
     if (rewriteStart >= 0 && name.type() == StoreRecords.CHECKPOINT) {
-      loseAnything(start, end); // It alone said whether the copies are complete.
+      // Only this checkpoint recorded whether the rewrite had copied all batches.
+      addUnreadableRange(start, end);
       return;
     }
     switch (name.type()) {
       case StoreRecords.STATE -> {
         state = state.latest(new GroupState(name.word0(), name.word1(), 0, false, false));
-        stateWhole = false;
+        stateCurrent = false;
       }
       case StoreRecords.BATCH ->
           events.add(new LogEvent.Lost(start, end, name.word0(), name.word1()));
@@ -130,15 +137,15 @@ final class GroupEvents {
           // A checkpoint repeats the latest state, whose own record may be deleted or still be
           // readable.
           events.add(new LogEvent.Base(start, end, name.word1(), name.word0()));
-      default -> loseAnything(start, end);
+      default -> addUnreadableRange(start, end);
     }
   }
 
   /** Adds an unreadable range, which may have held any records of the group. */
-  void loseAnything(long start, long end) {
+  void addUnreadableRange(long start, long end) {
     rewriteStart = -1;
     events.add(new LogEvent.Unknown(start, end));
-    stateWhole = false;
+    stateCurrent = false;
     voteKnown = false;
   }
 
@@ -152,8 +159,8 @@ final class GroupEvents {
   }
 
   /** Whether the state is known to be the last one that was written to the log. */
-  boolean isStateWhole() {
-    return stateWhole;
+  boolean isStateCurrent() {
+    return stateCurrent;
   }
 
   /** Whether term and vote are known to be the last ones that were written to the log. */

@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a group: restores its state from the log, the slots and the snapshots, and makes the result
- * durable.
+ * Recovers a group from the shared log, its {@link HardStateSlots} and its snapshots, and makes the recovered state durable.
  */
 final class GroupOpening {
   private static final Logger LOG = LoggerFactory.getLogger(GroupOpening.class);
@@ -48,39 +47,38 @@ final class GroupOpening {
     } catch (IOException e) {
       throw store.fail(e);
     }
-    boolean isShort = isShort(log, slots);
-    if (isShort) {
-      log.loseAnything(wal.recovery().nextPosition(), wal.recovery().nextPosition());
+    boolean isTruncated = isTruncated(log, slots);
+    if (isTruncated) {
+      log.addUnreadableRange(wal.recovery().nextPosition(), wal.recovery().nextPosition());
     }
-    GroupState before = StateVerdict.of(log, slots, isShort);
+    GroupState before = HardStateRecovery.of(log, slots, isTruncated);
     SnapshotMark snapshot = snapshot(log);
-    LogFold.Left left = new LogFold(log.events()).on(snapshot);
-    if (left.unrepaired().size() > Checkpoint.STRETCHES_MAX) {
-      left = new LogFold.Left(snapshot.index(), snapshot.term(), List.of(), true, List.of());
+    LogFold.RecoveredLog recovered = new LogFold(log.events()).on(snapshot);
+    if (recovered.unrepaired().size() > Checkpoint.REPAIRED_RANGES_MAX) {
+      recovered = new LogFold.RecoveredLog(snapshot.index(), snapshot.term(), List.of(), true, List.of());
     }
-    boolean joins = !log.isKnown() && slots.isAbsent() && isUnknown(snapshot);
+    boolean joins = !log.isKnown() && slots.isAbsent() && hasNoMembership(snapshot);
     GroupState state =
         before
             .boot(before.nextBoot(store.random()))
-            .logInDoubt(before.logInDoubt() || left.inDoubt() || joins);
-    if (state.term() < left.lastTerm()) {
+            .logInDoubt(before.logInDoubt() || recovered.inDoubt() || joins);
+    if (state.term() < recovered.lastTerm()) {
       state =
-          new GroupState(left.lastTerm(), 0, state.boot(), state.logInDoubt(), state.voteInDoubt());
+          new GroupState(recovered.lastTerm(), 0, state.boot(), state.logInDoubt(), state.voteInDoubt());
     }
     if (!joins) {
-      report(state, left, snapshot);
+      warnIfInDoubt(state, recovered, snapshot);
     }
     GroupStore opened =
-        groupStore(slots, state, left, snapshot, starts(slots.starts(), before.boot(), state));
-    opened.begin(left.unrepaired());
+        groupStore(slots, state, recovered, snapshot, starts(slots.starts(), before.boot(), state));
+    opened.begin(recovered.unrepaired());
     return opened;
   }
 
   /**
-   * Whether a new node does not know the group's members. It must not vote before a leader has sent
-   * it everything that is committed: what it learns first may be an old membership.
+   * Returns whether the node starts without a membership, as one that joins an existing group does. Such a node must not vote until a leader has replicated all committed entries to it, because the first configuration that it receives may be obsolete.
    */
-  private static boolean isUnknown(SnapshotMark snapshot) {
+  private static boolean hasNoMembership(SnapshotMark snapshot) {
     return snapshot.index() == 0 && snapshot.membership().members().isEmpty();
   }
 
@@ -98,7 +96,7 @@ final class GroupOpening {
   }
 
   /** Whether the log ends before a position that was durable, or is missing. */
-  private boolean isShort(GroupEvents log, HardStateSlots slots) {
+  private boolean isTruncated(GroupEvents log, HardStateSlots slots) {
     HardStateSlots.@Nullable Slot newest = slots.newest();
     if (newest == null) {
       return false;
@@ -121,13 +119,13 @@ final class GroupOpening {
   private GroupStore groupStore(
       HardStateSlots slots,
       GroupState state,
-      LogFold.Left left,
+      LogFold.RecoveredLog recovered,
       SnapshotMark snapshot,
       Starts starts) {
-    LogIndex index = new LogIndex(left.baseIndex(), left.baseTerm(), snapshot);
+    LogIndex index = new LogIndex(recovered.baseIndex(), recovered.baseTerm(), snapshot);
     LogPositions positions =
-        new LogPositions(left.baseIndex(), left.baseTerm(), store.config().cacheBytesMax());
-    for (LogEvent.Batch each : left.batches()) {
+        new LogPositions(recovered.baseIndex(), recovered.baseTerm(), store.config().cacheBytesMax());
+    for (LogEvent.Batch each : recovered.batches()) {
       index.append(each.batch());
       positions.restore(
           each.batch().firstIndex(), each.batch().term(), each.start(), each.batch().lastIndex());
@@ -137,15 +135,15 @@ final class GroupOpening {
     return new GroupStore(store, group, restored, state, positions, snapshots, slots, changed);
   }
 
-  private void report(GroupState state, LogFold.Left left, SnapshotMark snapshot) {
+  private void warnIfInDoubt(GroupState state, LogFold.RecoveredLog recovered, SnapshotMark snapshot) {
     if (state.logInDoubt() || state.voteInDoubt()) {
       LOG.warn(
           "raft.group.in-doubt group={} voteInDoubt={} snapshot={} base={} last={} boot={}",
           group,
           state.voteInDoubt(),
           snapshot.index(),
-          left.baseIndex(),
-          left.lastIndex(),
+          recovered.baseIndex(),
+          recovered.lastIndex(),
           state.boot());
     }
   }

@@ -3,14 +3,12 @@ package io.quorate.raft.storage;
 import io.quorate.raft.core.HardState;
 
 /**
- * The small state of a group, which is always written as a whole, to the log and to the group's
- * slots.
- *
+ * The hard state of a group, together with its boot number and recovery flags. It is always written as a whole, both to the log and to the group's {@link HardStateSlots}.
  * @param term the latest term that the node has seen
- * @param vote the vote in it; 0 for none
- * @param boot the number of this start: see {@link #nextBoot}
- * @param logInDoubt see {@link io.quorate.raft.core.Restored#inDoubt}
- * @param voteInDoubt whether a later term or vote may be lost; never reset
+ * @param vote the candidate that the node voted for in that term; 0 for none
+ * @param boot the number that identifies this start of the node; see {@link #nextBoot}
+ * @param logInDoubt whether acknowledged entries may be missing; see {@link io.quorate.raft.core.Restored#inDoubt}
+ * @param voteInDoubt whether a later term or vote may have been lost; never reset
  */
 record GroupState(long term, long vote, long boot, boolean logInDoubt, boolean voteInDoubt) {
   static final GroupState NEW = new GroupState(0, 0, 0, false, false);
@@ -19,12 +17,13 @@ record GroupState(long term, long vote, long boot, boolean logInDoubt, boolean v
   private static final int VOTE_IN_DOUBT = 2;
   static final int FLAGS_MAX = LOG_IN_DOUBT | VOTE_IN_DOUBT;
 
-  /** Boots of one start and the next differ by about this. */
+  /**
+   * The unit of the counter in the high bits of a boot number. The bits below it are random.
+   */
   static final long BOOT_STEP = 1L << 24;
 
   /**
-   * The boot after this one: higher, and with a random part, so that a later start from a copy of
-   * the directory is not taken for this one.
+   * Returns the next boot number, which has an incremented counter and new random bits. With a counter alone, a node that is restored from an old copy of its directory would reuse a boot number, and its peers could not detect the rollback.
    */
   long nextBoot(long random) {
     return (boot / BOOT_STEP + 1) * BOOT_STEP + (random & (BOOT_STEP - 1));

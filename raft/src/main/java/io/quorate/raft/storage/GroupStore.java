@@ -12,7 +12,7 @@ import io.quorate.raft.core.Starts;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.Payload;
 import io.quorate.raft.log.SnapshotMark;
-import io.quorate.raft.storage.Checkpoint.Stretch;
+import io.quorate.raft.storage.Checkpoint.CorruptRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The durable state of one group. It carries out the writes of {@link
- * io.quorate.raft.core.Effects}, with their numbers:
+ * io.quorate.raft.core.Effects}, each of which has a sequence number:
  *
  * <pre>{@code
  * core.step(input, effects);            // effects call hardState, append, truncate...
@@ -74,7 +74,9 @@ public final class GroupStore {
   /** The log position of the last checkpoint. */
   private long checkpointPosition;
 
-  /** Whether this node has lost data, and counts as a new one. */
+  /**
+   * Whether data loss was detected and the leader has not yet readmitted this node.
+   */
   private boolean lost;
 
   private ByteBuffer scratch = ByteBuffer.allocate(4 << 10);
@@ -109,10 +111,9 @@ public final class GroupStore {
   }
 
   /**
-   * Makes durable from which state the group starts, and which unreadable ranges of the log are
-   * settled by that.
+   * Durably records the recovered state, and the unreadable ranges of the log that recovery has accounted for.
    */
-  void begin(List<Stretch> repaired) {
+  void begin(List<CorruptRange> repaired) {
     writtenTo = checkpoint(repaired);
     flushedTo = writtenTo;
     try {
@@ -120,7 +121,9 @@ public final class GroupStore {
       slots.writeNow(
           state,
           restored
-              .starts()); // After the log: slots without a log record mean that the log is lost.
+              // The slots must be written after the log is durable, because recovery treats a
+              // group that has slots but no log record as having lost its log.
+              .starts());
     } catch (WalPoisonedException | IOException e) {
       throw store.fail(e);
     }
@@ -168,7 +171,7 @@ public final class GroupStore {
     requireNonNull(starts, "starts");
     ledger.requireNext(write);
     slots.write(state, starts);
-    ledger.add(write, writtenTo, slots.asked());
+    ledger.add(write, writtenTo, slots.requested());
     if (starts.lost() && !lost) {
       LOG.error(
           "raft.data-lost group={} boot={} cause={}",
@@ -194,7 +197,7 @@ public final class GroupStore {
               Room.RESERVE);
       state = next;
       slots.write(next, null);
-      wrote(write, end);
+      recordWrite(write, end);
     } finally {
       lock.unlock();
     }
@@ -230,7 +233,7 @@ public final class GroupStore {
           store.append(StoreRecords.BATCH, group, batch.term(), batch.firstIndex(), bytes, room);
       long start = end - WriteAheadLog.encodedBytes(bytes.remaining());
       positions.append(batch, start, wal.durablePosition());
-      wrote(write, end);
+      recordWrite(write, end);
     } finally {
       lock.unlock();
     }
@@ -267,7 +270,7 @@ public final class GroupStore {
           store.append(
               StoreRecords.TRUNCATE, group, 0, firstIndex, StoreRecords.version(), Room.RESERVE);
       positions.truncateFrom(firstIndex);
-      wrote(write, end);
+      recordWrite(write, end);
     } finally {
       lock.unlock();
     }
@@ -297,7 +300,7 @@ public final class GroupStore {
               Room.RESERVE);
       positions.resetTo(mark.index(), mark.term());
       snapshot = mark;
-      wrote(write, end);
+      recordWrite(write, end);
     } finally {
       lock.unlock();
     }
@@ -340,7 +343,7 @@ public final class GroupStore {
   }
 
   /** Writes a checkpoint; returns the position after it. */
-  private long checkpoint(List<Stretch> repaired) {
+  private long checkpoint(List<CorruptRange> repaired) {
     long needed = Math.min(positions.neededFrom(), wal.nextPosition());
     Checkpoint checkpoint =
         new Checkpoint(
@@ -364,12 +367,16 @@ public final class GroupStore {
     return end;
   }
 
-  /** The oldest log position that this group needs. Any thread. */
+  /**
+   * Returns the oldest log position that this group needs. Thread-safe.
+   */
   long neededFrom() {
     return locked(positions::neededFrom);
   }
 
-  /** The last entry that is stored before a log position. Any thread. */
+  /**
+   * Returns the index of the last entry that is stored before a log position. Thread-safe.
+   */
   long lastBefore(long position) {
     return locked(() -> positions.lastBefore(position));
   }
@@ -383,7 +390,9 @@ public final class GroupStore {
     }
   }
 
-  /** Moves the batches to the end of the log, while the group's thread waits. Any thread. */
+  /**
+   * Copies the batches to the end of the log, blocking the group's writes meanwhile. Thread-safe.
+   */
   void rewrite(Room room) {
     lock.lock();
     try {
@@ -402,7 +411,9 @@ public final class GroupStore {
     return changed;
   }
 
-  /** Repeats the checkpoint if the last one is before {@code position}. Any thread. */
+  /**
+   * Writes a new checkpoint if the last one is before {@code position}, so that the group's state survives when the log is deleted up to there. Thread-safe.
+   */
   void carryForward(long position) {
     lock.lock();
     try {
@@ -414,9 +425,9 @@ public final class GroupStore {
     }
   }
 
-  private void wrote(long write, long end) {
+  private void recordWrite(long write, long end) {
     writtenTo = end;
-    ledger.add(write, end, slots.asked());
+    ledger.add(write, end, slots.requested());
   }
 
   /**

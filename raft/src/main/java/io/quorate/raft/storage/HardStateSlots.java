@@ -40,7 +40,7 @@ final class HardStateSlots {
   private final @Nullable Slot[] slots = new Slot[2];
 
   /** Which files exist; their names are durable, because opening the log fsyncs the directory. */
-  private final boolean[] made = new boolean[2];
+  private final boolean[] exists = new boolean[2];
 
   private long sequence;
 
@@ -51,7 +51,9 @@ final class HardStateSlots {
     starts = new StartsFile(disk, group);
   }
 
-  /** What the group's node knows of starts, in files of its own. */
+  /**
+   * Returns the group's start history, which is stored in separate files.
+   */
   StartsFile starts() {
     return starts;
   }
@@ -80,7 +82,7 @@ final class HardStateSlots {
     } catch (NoSuchFileException none) {
       return null;
     }
-    made[at] = true;
+    exists[at] = true;
     bytes.flip();
     if (bytes.remaining() < CRC_AT + Integer.BYTES || bytes.getInt() != MAGIC) {
       return null;
@@ -110,10 +112,12 @@ final class HardStateSlots {
 
   /** Whether neither file exists. */
   boolean isAbsent() {
-    return !made[0] && !made[1];
+    return !exists[0] && !exists[1];
   }
 
-  /** Whether both can be read, so that the newest state is known. */
+  /**
+   * Returns whether both slots are readable, in which case one of them has the latest state.
+   */
   boolean isComplete() {
     return slots[0] != null && slots[1] != null;
   }
@@ -145,13 +149,13 @@ final class HardStateSlots {
     bytes.putInt(MAGIC).put((byte) VERSION).put((byte) state.flags()).putShort((short) group);
     bytes.putLong(next).putLong(state.term()).putLong(state.vote()).putLong(state.boot());
     bytes.putLong(proven).putInt(CRC_AT, crc(bytes)).rewind();
-    try (DiskFile file = made[at] ? disk.open(names.get(at)) : disk.create(names.get(at))) {
+    try (DiskFile file = exists[at] ? disk.open(names.get(at)) : disk.create(names.get(at))) {
       file.write(bytes, 0);
       file.force();
     }
-    if (!made[at]) {
+    if (!exists[at]) {
       disk.syncDirectory();
-      made[at] = true;
+      exists[at] = true;
     }
     slots[at] = new Slot(next, state, proven);
     sequence = next;

@@ -31,8 +31,8 @@ sealed interface LogEvent {
 
   /** An unreadable range, which may have held any records of any group. */
   record Unknown(long start, long end) implements LogEvent {
-    Checkpoint.Stretch stretch() {
-      return new Checkpoint.Stretch(start, end);
+    Checkpoint.CorruptRange range() {
+      return new Checkpoint.CorruptRange(start, end);
     }
   }
 }

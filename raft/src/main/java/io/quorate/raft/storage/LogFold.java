@@ -2,22 +2,19 @@ package io.quorate.raft.storage;
 
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.SnapshotMark;
-import io.quorate.raft.storage.Checkpoint.Stretch;
+import io.quorate.raft.storage.Checkpoint.CorruptRange;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconstructs a group's log from its events. Pure.
- *
- * <p><b>A batch whose payload is corrupt</b> leaves a gap at its index. The gap is closed by a
- * later truncation, batch, snapshot or compaction that would have removed the batch anyway;
- * otherwise the log ends before the gap.
- *
- * <p><b>An unreadable range</b> may have held a truncation and other entries that replaced those
- * before it. The entries before it are a log that this node once had; combined with the entries
- * after it they could be a log that never existed. So later entries are ignored until a snapshot
- * replaces the log or a checkpoint settles the range.
+ * Reconstructs a group's Raft log by applying its {@link LogEvent}s in order. Performs no I/O.
+ * 
+ * <p><b>A batch whose payload is corrupt</b> leaves a gap at its index. The gap is harmless if a later truncation, batch, snapshot or compaction would have removed the batch anyway; otherwise the log ends before the gap.
+ * 
+ * <p><b>An unreadable range</b> may have held a truncation, and entries that replaced those before it. The entries before the range form a log that this node once had, but joining them with the entries after it could produce a log that no leader ever had, which would violate the Log Matching Property (Raft paper, §5.3). Later entries are therefore ignored until a snapshot replaces the log or a checkpoint marks the range as repaired.
+ * 
+ * <p>In both cases the node may have lost entries that it acknowledged, so the result is marked as in doubt. Voting on the basis of the shorter log could elect a leader that lacks a committed entry (§5.4.1).
  */
 final class LogFold {
 
@@ -26,19 +23,18 @@ final class LogFold {
 
   /**
    * The reconstructed log.
-   *
-   * @param baseIndex the last compacted entry
-   * @param baseTerm its term
-   * @param batches consecutive from there on
-   * @param inDoubt whether entries that were acknowledged may be missing
-   * @param unrepaired the unreadable ranges that no checkpoint has settled
+   * @param baseIndex the index of the last compacted entry
+   * @param baseTerm the term of that entry
+   * @param batches the batches that follow that entry, without gaps
+   * @param inDoubt whether acknowledged entries may be missing
+   * @param unrepaired the unreadable ranges that no checkpoint has marked as repaired
    */
-  record Left(
+  record RecoveredLog(
       long baseIndex,
       long baseTerm,
       List<LogEvent.Batch> batches,
       boolean inDoubt,
-      List<Stretch> unrepaired) {
+      List<CorruptRange> unrepaired) {
 
     long lastIndex() {
       return batches.isEmpty() ? baseIndex : batches.getLast().batch().lastIndex();
@@ -50,7 +46,7 @@ final class LogFold {
   }
 
   private final List<Item> items = new ArrayList<>();
-  private final List<Stretch> unknown = new ArrayList<>();
+  private final List<CorruptRange> unreadable = new ArrayList<>();
   private long baseIndex;
   private long baseTerm;
 
@@ -68,13 +64,13 @@ final class LogFold {
       }
       case LogEvent.Lost lost -> put(new Item(lost.firstIndex(), lost.term(), lost.start(), null));
       case LogEvent.Truncate truncate -> {
-        if (unknown.isEmpty()) {
+        if (unreadable.isEmpty()) {
           removeFrom(truncate.firstIndex());
         }
       }
       case LogEvent.Install install -> {
         items.clear();
-        unknown.clear();
+        unreadable.clear();
         base(install.index(), install.term());
       }
       case LogEvent.Base base -> {
@@ -84,12 +80,12 @@ final class LogFold {
         base(base.index(), base.term());
       }
       case LogEvent.Resume resume -> resume(resume.checkpoint(), resume.start());
-      case LogEvent.Unknown stretch -> unknown.add(stretch.stretch());
+      case LogEvent.Unknown range -> unreadable.add(range.range());
     }
   }
 
   private void put(Item item) {
-    if (unknown.isEmpty()) {
+    if (unreadable.isEmpty()) {
       removeFrom(item.firstIndex);
       items.add(item);
     }
@@ -104,21 +100,21 @@ final class LogFold {
   private void base(long index, long term) {
     baseIndex = index;
     baseTerm = term;
-    int gone = 0;
-    while (gone < items.size() && items.get(gone).firstIndex <= index) {
-      gone++;
+    int compacted = 0;
+    while (compacted < items.size() && items.get(compacted).firstIndex <= index) {
+      compacted++;
     }
-    items.subList(0, gone).clear();
+    items.subList(0, compacted).clear();
   }
 
   private void resume(Checkpoint checkpoint, long start) {
     if (checkpoint.baseIndex() < baseIndex) {
       items.clear();
     }
-    unknown.removeIf(each -> each.end() <= checkpoint.neededFrom() || checkpoint.repairs(each));
+    unreadable.removeIf(each -> each.end() <= checkpoint.neededFrom() || checkpoint.repairs(each));
     removeFrom(checkpoint.lastIndex() + 1);
     base(checkpoint.baseIndex(), checkpoint.baseTerm());
-    if (unknown.isEmpty() && end() < checkpoint.lastIndex() && !endsInHole()) {
+    if (unreadable.isEmpty() && end() < checkpoint.lastIndex() && !endsInHole()) {
       items.add(new Item(end() + 1, checkpoint.state().term(), start, null));
     }
   }
@@ -145,31 +141,31 @@ final class LogFold {
    *
    * @param snapshot the newest readable one; index 0 if there is none
    */
-  Left on(SnapshotMark snapshot) {
+  RecoveredLog on(SnapshotMark snapshot) {
     if (snapshot.index() < baseIndex) {
-      return new Left(snapshot.index(), snapshot.term(), List.of(), true, List.copyOf(unknown));
+      return new RecoveredLog(snapshot.index(), snapshot.term(), List.of(), true, List.copyOf(unreadable));
     }
     int covering = covering(snapshot.index());
     if (snapshot.index() > baseIndex) {
-      if (!agrees(covering, snapshot)) {
+      if (!matches(covering, snapshot)) {
         // A snapshot from the leader that is newer than the log, or conflicts with it, replaces the
         // log.
-        boolean inDoubt = !unknown.isEmpty() || !isWhole(baseIndex, 0, items.size());
-        return new Left(
-            snapshot.index(), snapshot.term(), List.of(), inDoubt, List.copyOf(unknown));
+        boolean inDoubt = !unreadable.isEmpty() || !isContiguous(baseIndex, 0, items.size());
+        return new RecoveredLog(
+            snapshot.index(), snapshot.term(), List.of(), inDoubt, List.copyOf(unreadable));
       }
-      if (!isWhole(baseIndex, 0, covering + 1)) {
-        return left(snapshot.index(), snapshot.term(), covering + 1);
+      if (!isContiguous(baseIndex, 0, covering + 1)) {
+        return intactPrefix(snapshot.index(), snapshot.term(), covering + 1);
       }
     }
-    return left(baseIndex, baseTerm, 0);
+    return intactPrefix(baseIndex, baseTerm, 0);
   }
 
   /**
    * Whether an item ends with the snapshot's last entry. For a corrupt batch at the end, an equal
    * term suffices.
    */
-  private boolean agrees(int at, SnapshotMark snapshot) {
+  private boolean matches(int at, SnapshotMark snapshot) {
     if (at < 0 || items.get(at).term != snapshot.term()) {
       return false;
     }
@@ -186,7 +182,7 @@ final class LogFold {
     return at;
   }
 
-  private Left left(long index, long term, int from) {
+  private RecoveredLog intactPrefix(long index, long term, int from) {
     List<LogEvent.Batch> batches = new ArrayList<>();
     long last = index;
     for (int i = from; i < items.size(); i++) {
@@ -197,12 +193,12 @@ final class LogFold {
       batches.add(new LogEvent.Batch(items.get(i).start, 0, batch));
       last = batch.lastIndex();
     }
-    boolean inDoubt = !unknown.isEmpty() || from + batches.size() < items.size();
-    return new Left(index, term, batches, inDoubt, List.copyOf(unknown));
+    boolean inDoubt = !unreadable.isEmpty() || from + batches.size() < items.size();
+    return new RecoveredLog(index, term, batches, inDoubt, List.copyOf(unreadable));
   }
 
   /** Whether the items of a range follow {@code index} without a gap. */
-  private boolean isWhole(long index, int from, int to) {
+  private boolean isContiguous(long index, int from, int to) {
     long last = index;
     for (int i = from; i < to; i++) {
       EntryBatch batch = items.get(i).batch;

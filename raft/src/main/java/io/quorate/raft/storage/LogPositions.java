@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Memory: 28 to 32 bytes a batch, and the cached batches. Guarded by the group's lock.
  */
 final class LogPositions {
-  /** Settled batches may take one part in so many: enough for a follower that was away shortly. */
-  private static final int SETTLED_PART = 16;
+  /**
+   * Batches up to {@link #settledIndex} are evicted once the cache exceeds its limit divided by this number. The remainder is enough for a follower to catch up after a short outage.
+   */
+  private static final int SETTLED_CACHE_DIVISOR = 16;
 
   private final long cacheBytesMax;
 
@@ -19,8 +21,10 @@ final class LogPositions {
   private long baseTerm;
   private long lastIndex;
 
-  /** Of batch i, at {@code from + i}: its first index, its term, where its record starts. */
-  private long[] firsts = new long[16];
+  /**
+   * Parallel arrays that hold, at {@code from + i}, the first index, the term and the log position of batch i.
+   */
+  private long[] firstIndexes = new long[16];
 
   private long[] terms = new long[16];
   private long[] starts = new long[16];
@@ -36,7 +40,9 @@ final class LogPositions {
 
   private long cachedBytes;
 
-  /** Up to here batches are seldom read: only {@link #SETTLED_PART} of the cache is for them. */
+  /**
+   * The index up to which batches are applied and replicated, and therefore rarely read again.
+   */
   private long settledIndex;
 
   LogPositions(long baseIndex, long baseTerm, long cacheBytesMax) {
@@ -76,18 +82,20 @@ final class LogPositions {
   }
 
   private void add(long firstIndex, long term, long start, long last) {
-    if (from + count == firsts.length) {
-      makeRoom();
+    if (from + count == firstIndexes.length) {
+      growOrShift();
     }
     int at = from + count;
-    firsts[at] = firstIndex;
+    firstIndexes[at] = firstIndex;
     terms[at] = term;
     starts[at] = start;
     count++;
     lastIndex = last;
   }
 
-  /** All nodes that answer have the batches up to {@code index}, and have applied them. */
+  /**
+   * Records that the batches up to {@code index} are applied and that every responsive node has them, so that they can be evicted early.
+   */
   void settled(long index, long durablePosition) {
     if (index > settledIndex) {
       settledIndex = index;
@@ -97,10 +105,10 @@ final class LogPositions {
 
   /** Evicts the oldest batches from the cache while it is too large, but only durable ones. */
   private void evict(long durablePosition) {
-    while (cachedBytes > cacheBytesMax / (isSettled(cachedFrom) ? SETTLED_PART : 1)
+    while (cachedBytes > cacheBytesMax / (isSettled(cachedFrom) ? SETTLED_CACHE_DIVISOR : 1)
         && cachedFrom < from + count - 1
         && starts[cachedFrom + 1] <= durablePosition) {
-      forget(cachedFrom);
+      uncache(cachedFrom);
       cachedFrom++;
     }
   }
@@ -109,7 +117,7 @@ final class LogPositions {
     return slot < from + count && last(slot) <= settledIndex;
   }
 
-  private void forget(int slot) {
+  private void uncache(int slot) {
     EntryBatch batch = batches[slot];
     if (batch != null) {
       cachedBytes -= batch.sizeBytes();
@@ -119,7 +127,7 @@ final class LogPositions {
 
   /** Whether a batch begins at {@code index}. */
   boolean beginsAt(long index) {
-    return index > baseIndex && index <= lastIndex && firsts[slot(index)] == index;
+    return index > baseIndex && index <= lastIndex && firstIndexes[slot(index)] == index;
   }
 
   /** Whether a batch, or the compacted part, ends at {@code index}. */
@@ -131,7 +139,7 @@ final class LogPositions {
   void truncateFrom(long first) {
     int slot = slot(first);
     for (int i = from + count - 1; i >= slot; i--) {
-      forget(i);
+      uncache(i);
     }
     count = slot - from;
     cachedFrom = Math.min(cachedFrom, slot);
@@ -143,7 +151,7 @@ final class LogPositions {
     while (count > 0 && last(from) <= index) {
       baseIndex = last(from);
       baseTerm = terms[from];
-      forget(from);
+      uncache(from);
       from++;
       count--;
     }
@@ -153,7 +161,7 @@ final class LogPositions {
   /** Removes all batches. */
   void resetTo(long index, long term) {
     for (int i = from; i < from + count; i++) {
-      forget(i);
+      uncache(i);
     }
     from = 0;
     count = 0;
@@ -169,17 +177,18 @@ final class LogPositions {
     int end = slot(last) + 1;
     EntryRange.Part[] parts = new EntryRange.Part[end - begin];
     for (int i = begin; i < end; i++) {
-      parts[i - begin] = new EntryRange.Part(firsts[i], terms[i], starts[i], batches[i]);
+      parts[i - begin] = new EntryRange.Part(firstIndexes[i], terms[i], starts[i], batches[i]);
     }
     return parts;
   }
 
-  /** All batches. */
   EntryRange.Part[] parts() {
     return count == 0 ? new EntryRange.Part[0] : parts(baseIndex + 1, lastIndex);
   }
 
-  /** All batches were written again, at these positions. */
+  /**
+   * Updates the positions of all batches after a {@link Rewrite}.
+   */
   void moveTo(long[] positions) {
     System.arraycopy(positions, 0, starts, from, count);
   }
@@ -188,7 +197,7 @@ final class LogPositions {
   long lastBefore(long position) {
     int found = Arrays.binarySearch(starts, from, from + count, position);
     int slot = found >= 0 ? found : -found - 1;
-    return slot == from + count ? lastIndex : firsts[slot] - 1;
+    return slot == from + count ? lastIndex : firstIndexes[slot] - 1;
   }
 
   long cachedBytes() {
@@ -196,21 +205,21 @@ final class LogPositions {
   }
 
   private long last(int slot) {
-    return slot == from + count - 1 ? lastIndex : firsts[slot + 1] - 1;
+    return slot == from + count - 1 ? lastIndex : firstIndexes[slot + 1] - 1;
   }
 
   private int slot(long index) {
     int end = from + count;
-    if (firsts[end - 1] <= index) {
+    if (firstIndexes[end - 1] <= index) {
       return end - 1;
     }
-    int found = Arrays.binarySearch(firsts, from, end, index);
+    int found = Arrays.binarySearch(firstIndexes, from, end, index);
     return found >= 0 ? found : -found - 2;
   }
 
-  private void makeRoom() {
-    int size = count > firsts.length / 2 ? firsts.length * 2 : firsts.length;
-    firsts = moved(firsts, size);
+  private void growOrShift() {
+    int size = count > firstIndexes.length / 2 ? firstIndexes.length * 2 : firstIndexes.length;
+    firstIndexes = moved(firstIndexes, size);
     terms = moved(terms, size);
     starts = moved(starts, size);
     @Nullable EntryBatch[] moved = new EntryBatch[size];

@@ -84,15 +84,15 @@ public record NodeIdentity(String cluster, long node, long directory) {
    */
   public static void check(Disk disk, String cluster, long node) throws IOException {
     NodeIdentity found = read(disk);
-    if (found != null && !found.isOf(cluster, node)) {
+    if (found != null && !found.belongsTo(cluster, node)) {
       throw new OtherNodeException(
           disk.describe(), found, new NodeIdentity(cluster, node, found.directory).name());
     }
   }
 
-  private boolean isOf(String itsCluster, long itsNode) {
-    boolean sameCluster = cluster.isEmpty() || itsCluster.isEmpty() || cluster.equals(itsCluster);
-    return sameCluster && node == itsNode;
+  private boolean belongsTo(String expectedCluster, long expectedNode) {
+    boolean sameCluster = cluster.isEmpty() || expectedCluster.isEmpty() || cluster.equals(expectedCluster);
+    return sameCluster && node == expectedNode;
   }
 
   /**

@@ -62,7 +62,7 @@ public final class RaftStore implements AutoCloseable {
   private final Disk disk;
   private final RaftStoreConfig config;
   private final WriteAheadLog wal;
-  private final StoreReplay found;
+  private final StoreReplay replayed;
   private final Background background;
   private final LongSupplier random;
   private final ReentrantLock lock = new ReentrantLock();
@@ -77,14 +77,14 @@ public final class RaftStore implements AutoCloseable {
   private long storePosition;
 
   private RaftStore(
-      Disk disk, RaftStoreConfig config, WriteAheadLog wal, StoreReplay found, WalRuntime runtime) {
+      Disk disk, RaftStoreConfig config, WriteAheadLog wal, StoreReplay replayed, WalRuntime runtime) {
     this.disk = disk;
     this.config = config;
     this.wal = wal;
-    this.found = found;
+    this.replayed = replayed;
     background = new Background(runtime.inline());
     random = runtime.salts();
-    storePosition = found.storePosition();
+    storePosition = replayed.storePosition();
   }
 
   /** Opens the store in a directory; creates the directory if it is missing. */
@@ -106,26 +106,26 @@ public final class RaftStore implements AutoCloseable {
     WriteAheadLog wal = WriteAheadLog.open(disk, config.wal(), runtime, replay);
     RaftStore store = new RaftStore(disk, config, wal, replay, runtime);
     try {
-      store.fitTombstones();
+      store.reconcileTombstones();
       if (store.storePosition < 0) {
         wal.awaitDurable(store.writeFormat());
       }
       return store;
     } catch (RuntimeException e) {
-      store.release(e);
+      store.closeAfterFailure(e);
       throw e;
     }
   }
 
-  private void fitTombstones() {
+  private void reconcileTombstones() {
     try {
-      found.tombstones().fit(wal.firstPosition(), wal.recovery().nextPosition());
+      replayed.tombstones().reconcile(wal.firstPosition(), wal.recovery().nextPosition());
     } catch (IOException e) {
       throw fail(e);
     }
   }
 
-  private void release(RuntimeException why) {
+  private void closeAfterFailure(RuntimeException why) {
     try {
       close();
     } catch (RuntimeException e) {
@@ -147,7 +147,7 @@ public final class RaftStore implements AutoCloseable {
     lock.lock();
     try {
       Set<Integer> numbers = new TreeSet<>(open.keySet());
-      found
+      replayed
           .groups()
           .forEach(
               (number, events) -> {
@@ -195,8 +195,8 @@ public final class RaftStore implements AutoCloseable {
             "group: %d is being dropped (expected: the drop to finish first)".formatted(group));
       }
       GroupOpening opening = new GroupOpening(this, group, beginning, snapshots, changed);
-      GroupStore store = opening.open(found.group(group));
-      found.remove(group);
+      GroupStore store = opening.open(replayed.group(group));
+      replayed.remove(group);
       open.put(group, store);
       listeners.add(changed);
       return store;
@@ -220,14 +220,14 @@ public final class RaftStore implements AutoCloseable {
     try {
       long position = wal.nextPosition();
       wal.awaitDurable(position);
-      found.tombstones().begin(group, position);
-      found.remove(group);
+      replayed.tombstones().begin(group, position);
+      replayed.remove(group);
       GroupStore dropped = open.remove(group);
       if (dropped != null) {
         listeners.remove(dropped.listener());
       }
       deleteSnapshots.run();
-      found.tombstones().finish(group);
+      replayed.tombstones().finish(group);
     } catch (IOException | WalException e) {
       throw fail(e);
     } finally {
@@ -240,7 +240,7 @@ public final class RaftStore implements AutoCloseable {
   public List<Integer> dropping() {
     lock.lock();
     try {
-      return found.tombstones().unfinished();
+      return replayed.tombstones().unfinished();
     } finally {
       lock.unlock();
     }
@@ -350,7 +350,7 @@ public final class RaftStore implements AutoCloseable {
       for (GroupStore group : open.values()) {
         needed = Math.min(needed, group.neededFrom());
       }
-      for (GroupEvents group : found.groups().values()) {
+      for (GroupEvents group : replayed.groups().values()) {
         needed = Math.min(needed, group.neededFrom());
       }
       if (needed - wal.firstPosition() >= config.wal().segmentBytes()) {
@@ -366,7 +366,9 @@ public final class RaftStore implements AutoCloseable {
     }
   }
 
-  /** Repeats the records before {@code position} that are still needed, durably. */
+  /**
+   * Durably rewrites the format record and the checkpoints that lie before {@code position}, so that the log can be deleted up to there.
+   */
   private void carryForward(long position) {
     if (storePosition < position) {
       writeFormat();
@@ -405,7 +407,7 @@ public final class RaftStore implements AutoCloseable {
 
   /** Appends to the log, without an fsync; throws exceptions of this package only. */
   long append(int type, int group, long word0, long word1, ByteBuffer payload, Room room) {
-    requireWorking();
+    requireHealthy();
     try {
       return wal.append(type, group, word0, word1, payload, false, room);
     } catch (WalFullException full) {
@@ -415,7 +417,7 @@ public final class RaftStore implements AutoCloseable {
     }
   }
 
-  private void requireWorking() {
+  private void requireHealthy() {
     StorageFailedException failed = failure.get();
     if (failed != null) {
       throw new StorageFailedException(disk.describe(), failed);
@@ -444,7 +446,6 @@ public final class RaftStore implements AutoCloseable {
     return config;
   }
 
-  /** A random number. */
   long random() {
     return random.getAsLong();
   }

@@ -8,8 +8,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a group's state to its slots in the background. If several states come while one is being
- * written, only the last of them is written next.
+ * Writes a group's state to its {@link HardStateSlots} in the background. Updates are coalesced: if several arrive during a write, only the latest is written next.
  */
 final class SlotWriter {
   private record Pending(long sequence, GroupState state, @Nullable Starts starts) {}
@@ -17,13 +16,13 @@ final class SlotWriter {
   private final HardStateSlots slots;
   private final StartsFile startsFile;
   private final Background background;
-  private final LongSupplier provenPosition;
+  private final LongSupplier durableLogPosition;
   private final Runnable changed;
   private final Consumer<Throwable> failed;
   private final AtomicReference<@Nullable Pending> pending = new AtomicReference<>();
 
   /** The last requested sequence number; used by the group's thread only. */
-  private long asked;
+  private long requested;
 
   private volatile long durable;
 
@@ -31,17 +30,17 @@ final class SlotWriter {
       HardStateSlots slots,
       StartsFile startsFile,
       Background background,
-      LongSupplier provenPosition,
+      LongSupplier durableLogPosition,
       Runnable changed,
       Consumer<Throwable> failed) {
     this.slots = slots;
     this.startsFile = startsFile;
     this.background = background;
-    this.provenPosition = provenPosition;
+    this.durableLogPosition = durableLogPosition;
     this.changed = changed;
     this.failed = failed;
-    asked = slots.sequence();
-    durable = asked;
+    requested = slots.sequence();
+    durable = requested;
   }
 
   /**
@@ -52,19 +51,18 @@ final class SlotWriter {
   void writeNow(GroupState state, Starts starts) throws IOException {
     startsFile.write(starts);
     do {
-      asked++;
-      slots.write(asked, state, provenPosition.getAsLong());
+      requested++;
+      slots.write(requested, state, durableLogPosition.getAsLong());
     } while (!slots.isComplete());
-    durable = asked;
+    durable = requested;
   }
 
   /**
-   * Requests that a state be written.
-   *
-   * @param starts written before it; null if they are the same
+   * Schedules a write of the state.
+   * @param starts the start history, which is written before the state; null if it is unchanged
    */
   void write(GroupState state, @Nullable Starts starts) {
-    long sequence = ++asked;
+    long sequence = ++requested;
     Pending before =
         pending.getAndUpdate(
             old ->
@@ -83,7 +81,7 @@ final class SlotWriter {
       if (next.starts != null) {
         startsFile.write(next.starts);
       }
-      slots.write(next.sequence, next.state, provenPosition.getAsLong());
+      slots.write(next.sequence, next.state, durableLogPosition.getAsLong());
       durable = next.sequence;
     } catch (IOException | RuntimeException | Error e) {
       failed.accept(e);
@@ -92,11 +90,13 @@ final class SlotWriter {
   }
 
   /** The sequence number of the last requested state. */
-  long asked() {
-    return asked;
+  long requested() {
+    return requested;
   }
 
-  /** The sequence number up to which all requested states are durable. Any thread. */
+  /**
+   * Returns the sequence number up to which all requested states are durable. Thread-safe.
+   */
   long durable() {
     return durable;
   }

@@ -45,7 +45,9 @@ final class SnapshotFile {
   /** The content of a header. */
   record Header(SnapshotMark mark, int chunkBytes, int bytes) {}
 
-  /** Names that sort by age. */
+  /**
+   * Returns the file name of a snapshot. Names sort lexicographically by index.
+   */
   static String name(SnapshotMark mark) {
     return "%016x-%016x%s".formatted(mark.index(), mark.term(), COMPLETE);
   }
@@ -77,8 +79,8 @@ final class SnapshotFile {
     }
     require(file, "version", versions, versions == VERSIONS, "" + VERSIONS);
     int membership = fixed.getInt(28);
-    boolean possible = membership >= 0 && membership <= MEMBERSHIP_BYTES_MAX;
-    require(file, "membership length", membership, possible, "0.." + MEMBERSHIP_BYTES_MAX);
+    boolean valid = membership >= 0 && membership <= MEMBERSHIP_BYTES_MAX;
+    require(file, "membership length", membership, valid, "0.." + MEMBERSHIP_BYTES_MAX);
     return FIXED_BYTES + membership + Integer.BYTES;
   }
 
@@ -87,8 +89,8 @@ final class SnapshotFile {
     int crc = bytes.getInt(end);
     require(file, "header checksum", crc, crc == crc(bytes.slice(0, end)), "its contents'");
     int chunkBytes = bytes.getInt(24);
-    boolean possible = chunkBytes >= 1 && chunkBytes <= CHUNK_BYTES_MAX;
-    require(file, "chunk size", chunkBytes, possible, "1.." + CHUNK_BYTES_MAX);
+    boolean valid = chunkBytes >= 1 && chunkBytes <= CHUNK_BYTES_MAX;
+    require(file, "chunk size", chunkBytes, valid, "1.." + CHUNK_BYTES_MAX);
     try {
       ByteBuffer membership = bytes.slice(FIXED_BYTES, end - FIXED_BYTES);
       SnapshotMark mark =
@@ -106,7 +108,9 @@ final class SnapshotFile {
     return bytes.putInt(crc(bytes.slice(0, bytes.position()))).flip();
   }
 
-  /** Checks a footer against what came before it. */
+  /**
+   * Verifies a footer against the length and SHA-256 digest of the preceding chunks.
+   */
   static void requireFooter(String file, ByteBuffer footer, long length, byte[] sha) {
     ByteBuffer expected = footer(length, sha);
     require(file, "footer", "another one", footer.equals(expected), "that of its contents");

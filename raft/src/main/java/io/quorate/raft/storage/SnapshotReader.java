@@ -18,17 +18,19 @@ public final class SnapshotReader implements AutoCloseable {
   private final SnapshotFile.Header header;
   private final MessageDigest digest = SnapshotStore.sha256();
   private byte[] chunk = new byte[0];
-  private long at;
+  private long position;
   private long length;
   private boolean ended;
 
-  /** Owns the file from now on. */
+  /**
+   * Reads the header and takes ownership of the file.
+   */
   SnapshotReader(String name, DiskFile file) throws IOException {
     this.name = name;
     this.file = file;
-    ByteBuffer fixed = exactly(SnapshotFile.FIXED_BYTES, 0);
-    header = SnapshotFile.header(name, exactly(SnapshotFile.headerBytes(name, fixed), 0));
-    at = header.bytes();
+    ByteBuffer fixed = readFully(SnapshotFile.FIXED_BYTES, 0);
+    header = SnapshotFile.header(name, readFully(SnapshotFile.headerBytes(name, fixed), 0));
+    position = header.bytes();
   }
 
   /** The snapshot's metadata. */
@@ -49,33 +51,35 @@ public final class SnapshotReader implements AutoCloseable {
     try {
       return ended ? null : readChunk();
     } catch (IOException e) {
-      throw new SnapshotStorageException(name, "read at " + at, e);
+      throw new SnapshotStorageException(name, "read at " + position, e);
     }
   }
 
   private @Nullable ByteBuffer readChunk() throws IOException {
-    ByteBuffer head = exactly(SnapshotFile.CHUNK_HEADER_BYTES, at);
+    ByteBuffer head = readFully(SnapshotFile.CHUNK_HEADER_BYTES, position);
     int bytes = head.getInt();
     if (bytes == 0) {
-      ByteBuffer footer = exactly(SnapshotFile.FOOTER_BYTES, at);
+      ByteBuffer footer = readFully(SnapshotFile.FOOTER_BYTES, position);
       SnapshotFile.requireFooter(name, footer, length, digest.digest());
-      at += SnapshotFile.FOOTER_BYTES;
+      position += SnapshotFile.FOOTER_BYTES;
       ended = true;
       return null;
     }
-    boolean possible = bytes > 0 && bytes <= header.chunkBytes();
-    SnapshotFile.require(name, "chunk length", bytes, possible, "1.." + header.chunkBytes());
-    ByteBuffer contents = exactly(bytes, at + SnapshotFile.CHUNK_HEADER_BYTES);
+    boolean valid = bytes > 0 && bytes <= header.chunkBytes();
+    SnapshotFile.require(name, "chunk length", bytes, valid, "1.." + header.chunkBytes());
+    ByteBuffer contents = readFully(bytes, position + SnapshotFile.CHUNK_HEADER_BYTES);
     int crc = SnapshotFile.crc(contents);
     SnapshotFile.require(
-        name, "checksum of the chunk at " + at, head.getInt(4), head.getInt(4) == crc, "" + crc);
+        name, "checksum of the chunk at " + position, head.getInt(4), head.getInt(4) == crc, "" + crc);
     digest.update(contents.duplicate());
     length += bytes;
-    at += SnapshotFile.CHUNK_HEADER_BYTES + bytes;
+    position += SnapshotFile.CHUNK_HEADER_BYTES + bytes;
     return contents;
   }
 
-  /** Reads the rest, to verify the checksum of the whole. */
+  /**
+   * Reads the remaining chunks in order to verify all checksums.
+   */
   void verify() {
     ByteBuffer piece = nextChunk();
     while (piece != null) {
@@ -85,7 +89,7 @@ public final class SnapshotReader implements AutoCloseable {
 
   /** The position up to which the checksums have been verified. */
   long verifiedTo() {
-    return at;
+    return position;
   }
 
   /**
@@ -112,9 +116,9 @@ public final class SnapshotReader implements AutoCloseable {
     }
   }
 
-  private ByteBuffer exactly(int bytes, long offset) throws IOException {
-    long there = file.size() - offset;
-    SnapshotFile.require(name, "bytes at " + offset, there, there >= bytes, ">= " + bytes);
+  private ByteBuffer readFully(int bytes, long offset) throws IOException {
+    long available = file.size() - offset;
+    SnapshotFile.require(name, "bytes at " + offset, available, available >= bytes, ">= " + bytes);
     if (chunk.length < bytes) {
       chunk = new byte[bytes];
     }

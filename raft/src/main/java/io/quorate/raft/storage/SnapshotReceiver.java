@@ -66,7 +66,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     requireOpen();
     try {
       file.force();
-      store.requireWhole(name, mark);
+      store.requireIntact(name, mark);
       ended = true;
       file.close();
       store.publish(name, mark);

@@ -24,18 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots of one group, in a directory of their own: the newest one and the one before, in
- * case one becomes corrupt. A received snapshot may be older than both, if its sender knows less
- * than an earlier one: it is kept too until it is restored.
- *
- * <p><b>Durability.</b> A snapshot is written under a temporary name, fsynced and renamed, and the
- * directory is fsynced: after a crash it is complete and durable, or absent.
- *
- * <p><b>Corruption.</b> Opening the store verifies the snapshots and deletes corrupt ones. Reading
- * verifies each chunk before it is returned, and the whole at the end.
- *
- * <p><b>Threads.</b> Thread-safe; each writer, reader and receiver is used by one thread. There may
- * be one writer and one receiver at a time.
+ * Stores the snapshots of one group in a dedicated directory. It keeps the newest snapshot, and the previous one as a fallback in case of corruption. A snapshot received from a leader can be older than both, if an earlier leader sent more recent ones; it is then kept as well, until the state machine has been restored from it.
+ * 
+ * <p><b>Durability.</b> A snapshot is written under a temporary name, fsynced and renamed, and then the directory is fsynced. After a crash it is either complete and durable, or absent.
+ * 
+ * <p><b>Corruption.</b> Opening the store verifies the snapshots and deletes corrupt ones. Reading verifies each chunk before it is returned, and the whole snapshot at the end.
+ * 
+ * <p><b>Threads.</b> Thread-safe; each writer, reader and receiver is used by one thread. There may be one writer and one receiver at a time.
  */
 public final class SnapshotStore {
   /** The default size of a chunk in bytes. */
@@ -50,7 +45,9 @@ public final class SnapshotStore {
 
   private static final String CHECKPOINT = "checkpoint";
 
-  /** The entry up to which a durable state machine needs no log; stored as a snapshot's header. */
+  /**
+   * The last entry that a durable state machine has persisted itself, so that the log up to it is not needed for recovery. Stored in the format of a snapshot header.
+   */
   private volatile @Nullable SnapshotMark checkpoint;
 
   private final Set<Long> unverified = ConcurrentHashMap.newKeySet();
@@ -60,10 +57,14 @@ public final class SnapshotStore {
   /** Guards the names of complete snapshots. */
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** By index; the newest last. */
+  /**
+   * The stored snapshots, in ascending order of index.
+   */
   private volatile List<SnapshotMark> marks = List.of();
 
-  /** The snapshot that a message tells to install. Guarded by the lock. */
+  /**
+   * The snapshot named by the latest {@code InstallSnapshot} message. Guarded by the lock.
+   */
   private @Nullable SnapshotMark announced;
 
   /** The snapshot that replaced the log, and may not be restored yet. Guarded by the lock. */
@@ -111,18 +112,18 @@ public final class SnapshotStore {
             .read()
             .map(bytes -> SnapshotFile.header(CHECKPOINT, bytes).mark())
             .orElse(null);
-    List<SnapshotMark> whole = new ArrayList<>();
+    List<SnapshotMark> intact = new ArrayList<>();
     List<String> names = disk.list().stream().sorted(Comparator.reverseOrder()).toList();
     for (String name : names) {
       if (SnapshotFile.isComplete(name)) {
-        if (whole.size() < KEPT && isWhole(name, whole)) {
+        if (intact.size() < KEPT && addIfIntact(name, intact)) {
           LOG.debug("raft.snapshot.found disk={} file={}", disk.describe(), name);
         } else {
           disk.delete(name);
         }
       }
     }
-    marks = List.copyOf(whole.reversed());
+    marks = List.copyOf(intact.reversed());
     String newest = latest().map(mark -> SnapshotFile.name(mark) + PART).orElse("");
     for (String name : names) {
       if (name.equals(WRITING) || (name.endsWith(PART) && name.compareTo(newest) <= 0)) {
@@ -131,16 +132,17 @@ public final class SnapshotStore {
     }
   }
 
-  private boolean isWhole(String name, List<SnapshotMark> whole) throws IOException {
+  private boolean addIfIntact(String name, List<SnapshotMark> intact) throws IOException {
     try (SnapshotReader reader = reader(name)) {
-      // The start does not need a snapshot that the state machine already contains.
+      // Skip verification if the durable state machine is at least as recent as the snapshot,
+      // because recovery will not read the snapshot.
       SnapshotMark contained = checkpoint;
       if (contained == null || reader.mark().index() > contained.index()) {
         reader.verify();
       } else {
         unverified.add(reader.mark().index());
       }
-      whole.add(reader.mark());
+      intact.add(reader.mark());
       return true;
     } catch (SnapshotDamagedException damaged) {
       LOG.warn("raft.snapshot.damaged file={} cause={}", name, damaged.getMessage());
@@ -172,7 +174,7 @@ public final class SnapshotStore {
   /** Fails if a snapshot has become corrupt, which then no longer counts as verified. */
   void verify(SnapshotMark mark) throws IOException {
     try {
-      requireWhole(fileName(mark), mark);
+      requireIntact(fileName(mark), mark);
     } catch (SnapshotDamagedException damaged) {
       LOG.warn("raft.snapshot.damaged file={} cause={}", fileName(mark), damaged.getMessage());
       unverified.add(mark.index());
@@ -315,14 +317,14 @@ public final class SnapshotStore {
       if (!names.contains(name)) {
         return new SnapshotReceiver(this, mark, name, disk.create(name), 0);
       }
-      return new SnapshotReceiver(this, mark, name, disk.open(name), wholePart(name, mark));
+      return new SnapshotReceiver(this, mark, name, disk.open(name), intactPrefixLength(name, mark));
     } catch (IOException e) {
       throw new SnapshotStorageException(disk.describe(), "receive a snapshot", e);
     }
   }
 
   /** The length of the intact part of a file, from its start. */
-  private long wholePart(String name, SnapshotMark mark) throws IOException {
+  private long intactPrefixLength(String name, SnapshotMark mark) throws IOException {
     SnapshotReader reader;
     try {
       reader = reader(name);
@@ -347,7 +349,7 @@ public final class SnapshotStore {
   }
 
   /** Fails unless a file is a complete snapshot with the expected metadata. */
-  void requireWhole(String name, SnapshotMark mark) throws IOException {
+  void requireIntact(String name, SnapshotMark mark) throws IOException {
     try (SnapshotReader reader = reader(name)) {
       SnapshotFile.require(name, "mark", reader.mark(), reader.mark().equals(mark), "" + mark);
       reader.verify();
@@ -363,12 +365,12 @@ public final class SnapshotStore {
     try {
       disk.rename(name, SnapshotFile.name(mark));
       disk.syncDirectory();
-      List<SnapshotMark> more = new ArrayList<>(marks);
-      more.removeIf(each -> isSame(each, mark));
-      more.add(mark);
+      List<SnapshotMark> updated = new ArrayList<>(marks);
+      updated.removeIf(each -> isSame(each, mark));
+      updated.add(mark);
       unverified.remove(mark.index());
-      more.sort(Comparator.comparingLong(SnapshotMark::index));
-      marks = List.copyOf(more);
+      updated.sort(Comparator.comparingLong(SnapshotMark::index));
+      marks = List.copyOf(updated);
       deleteOld(mark);
     } finally {
       lock.unlock();
@@ -408,7 +410,9 @@ public final class SnapshotStore {
     }
   }
 
-  /** Nothing is written, renamed or deleted from now on. */
+  /**
+   * Closes the store, after which no file can be written, renamed or deleted.
+   */
   void close() {
     disk.close();
   }

@@ -17,7 +17,7 @@ public final class SnapshotWriter implements AutoCloseable {
   private final DiskFile file;
   private final ByteBuffer chunk;
   private final MessageDigest digest = SnapshotStore.sha256();
-  private long at;
+  private long position;
   private long length;
   private boolean ended;
 
@@ -51,7 +51,7 @@ public final class SnapshotWriter implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      throw new SnapshotStorageException(name, "write at " + at, e);
+      throw new SnapshotStorageException(name, "write at " + position, e);
     }
   }
 
@@ -69,8 +69,8 @@ public final class SnapshotWriter implements AutoCloseable {
 
   private void put(ByteBuffer bytes) throws IOException {
     int length = bytes.remaining();
-    file.write(bytes, at);
-    at += length;
+    file.write(bytes, position);
+    position += length;
   }
 
   /**

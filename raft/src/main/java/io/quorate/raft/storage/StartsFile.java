@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows of starts, in two files that are written alternately, so that a failed write
+ * Stores a node's start history ({@link Starts}), which is used to detect data loss, in two files that are written alternately, so that a failed write
  * leaves the other one intact. An older release ignores them. All numbers are big-endian:
  *
  * <pre>
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   own boots 8 each | other nodes: id 8, boot 8, at 8 each | CRC32C 4
  * </pre>
  *
- * <p>Flags: 1 data is lost, 2 the node leads alone. Used by one thread at a time.
+ * <p>Flag 1 is {@link Starts#lost} and flag 2 is {@link Starts#alone}. Used by one thread at a time.
  */
 final class StartsFile {
   private static final int MAGIC = 0x71737461;
@@ -32,15 +32,17 @@ final class StartsFile {
   private static final int HEAD_BYTES = 40;
   private static final int OTHER_BYTES = 3 * Long.BYTES;
 
-  /** More than a group has members. */
+  /**
+   * A sanity limit on the number of peers in a file, far above the size of any group.
+   */
   private static final int OTHERS_MAX = 1 << 16;
 
-  private record Found(long sequence, Starts starts) {}
+  private record Slot(long sequence, Starts starts) {}
 
   private final Disk disk;
   private final int group;
   private List<String> names;
-  private final boolean[] made = new boolean[2];
+  private final boolean[] exists = new boolean[2];
   private long sequence;
 
   StartsFile(Disk disk, int group) {
@@ -58,7 +60,7 @@ final class StartsFile {
     names = SlotNames.present(disk, names);
     Starts newest = null;
     for (int i = 0; i < 2; i++) {
-      Found found = read(i);
+      Slot found = read(i);
       if (found != null && found.sequence > sequence) {
         sequence = found.sequence;
         newest = found.starts;
@@ -67,10 +69,10 @@ final class StartsFile {
     return newest;
   }
 
-  private @Nullable Found read(int at) throws IOException {
+  private @Nullable Slot read(int at) throws IOException {
     ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
     try (DiskFile file = disk.openForReading(names.get(at))) {
-      made[at] = true;
+      exists[at] = true;
       file.read(head, 0);
       if (head.hasRemaining() || head.getInt(0) != MAGIC) {
         return null;
@@ -100,7 +102,7 @@ final class StartsFile {
     return (int) crc.getValue();
   }
 
-  private @Nullable Found decode(String name, ByteBuffer bytes, int own, int others) {
+  private @Nullable Slot decode(String name, ByteBuffer bytes, int own, int others) {
     int version = bytes.get(4);
     if (version != VERSION) {
       throw new StoreFormatException(
@@ -123,7 +125,7 @@ final class StartsFile {
     for (int i = 0; i < others; i++) {
       known.put(bytes.getLong(), new Starts.Known(bytes.getLong(), bytes.getLong()));
     }
-    return new Found(
+    return new Slot(
         number, new Starts(node, (flags & LOST) != 0, since, boots, known, (flags & ALONE) != 0));
   }
 
@@ -141,13 +143,13 @@ final class StartsFile {
         .others()
         .forEach((node, known) -> all.putLong(node).putLong(known.boot()).putLong(known.at()));
     all.putInt(crc(all)).flip();
-    try (DiskFile file = made[at] ? disk.open(names.get(at)) : disk.create(names.get(at))) {
+    try (DiskFile file = exists[at] ? disk.open(names.get(at)) : disk.create(names.get(at))) {
       file.write(all, 0);
       file.force();
     }
-    if (!made[at]) {
+    if (!exists[at]) {
       disk.syncDirectory();
-      made[at] = true;
+      exists[at] = true;
     }
   }
 }

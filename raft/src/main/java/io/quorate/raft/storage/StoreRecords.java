@@ -4,13 +4,13 @@ import io.quorate.raft.codec.CodecException;
 import io.quorate.raft.codec.MembershipCodec;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
-import io.quorate.raft.storage.Checkpoint.Stretch;
+import io.quorate.raft.storage.Checkpoint.CorruptRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The records in the log; the stream is the group's id. Version 1:
+ * Encodes and decodes the store's records in the write-ahead log. The stream number of a record is the id of its group. Version 1:
  *
  * <pre>
  *   type           word0       word1         payload
@@ -42,7 +42,9 @@ final class StoreRecords {
   static final int SNAPSHOT = 5;
   static final int CHECKPOINT = 6;
 
-  /** In word0 of a TRUNCATE: it begins a {@link Rewrite}. */
+  /**
+   * The value of word0 that marks a TRUNCATE record as the start of a {@link Rewrite}.
+   */
   static final long REWRITE = 1;
 
   /** The size of the smallest record in the log. */
@@ -113,13 +115,13 @@ final class StoreRecords {
     long term = payload.getLong();
     long lastIndex = payload.getLong();
     int count = payload.getInt();
-    if (count < 0 || count > Checkpoint.STRETCHES_MAX) {
-      throw new CodecException("repaired", count, "0.." + Checkpoint.STRETCHES_MAX);
+    if (count < 0 || count > Checkpoint.REPAIRED_RANGES_MAX) {
+      throw new CodecException("repaired", count, "0.." + Checkpoint.REPAIRED_RANGES_MAX);
     }
     requireLength("repaired", payload, count * 2 * Long.BYTES);
-    List<Stretch> repaired = new ArrayList<>();
+    List<CorruptRange> repaired = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      repaired.add(new Stretch(payload.getLong(), payload.getLong()));
+      repaired.add(new CorruptRange(payload.getLong(), payload.getLong()));
     }
     SnapshotMark mark = mark(index, term, MembershipCodec.decode(payload));
     return new Checkpoint(baseIndex, baseTerm, state, neededFrom, mark, lastIndex, repaired);
@@ -133,9 +135,9 @@ final class StoreRecords {
     }
   }
 
-  private static void requireLength(String field, ByteBuffer payload, int least) {
-    if (payload.remaining() < least) {
-      throw new CodecException(field, payload.remaining() + " bytes", ">= " + least);
+  private static void requireLength(String field, ByteBuffer payload, int minimum) {
+    if (payload.remaining() < minimum) {
+      throw new CodecException(field, payload.remaining() + " bytes", ">= " + minimum);
     }
   }
 

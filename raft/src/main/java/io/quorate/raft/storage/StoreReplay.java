@@ -41,56 +41,58 @@ final class StoreReplay implements Consumer<WalContents> {
     List<LostRange> lost = contents.recovery().lost();
     contents.replay(
         found -> {
-          loseBefore(found.start(), lost);
-          take(found);
+          addLostRangesBefore(found.start(), lost);
+          addRecord(found);
           return true;
         });
-    loseBefore(Long.MAX_VALUE, lost);
+    addLostRangesBefore(Long.MAX_VALUE, lost);
     groups.values().forEach(GroupEvents::abandonRewrite);
     zeros = ByteBuffer.allocate(0);
   }
 
-  private void loseBefore(long position, List<LostRange> lost) {
+  private void addLostRangesBefore(long position, List<LostRange> lost) {
     while (nextLost < lost.size() && lost.get(nextLost).start() < position) {
-      lose(lost.get(nextLost));
+      addLostRange(lost.get(nextLost));
       nextLost++;
     }
   }
 
-  private void lose(LostRange range) {
+  private void addLostRange(LostRange range) {
     long at = range.start();
     for (LostRange.Name name : range.named()) {
-      loseAnything(at, name.start());
+      addUnreadableRange(at, name.start());
       if (name.type() != StoreRecords.STORE && !tombstones.hides(name.stream(), name.start())) {
-        group(name.stream()).lose(name);
+        group(name.stream()).addCorruptRecord(name);
       }
       at = name.end();
     }
-    loseAnything(at, range.end());
+    addUnreadableRange(at, range.end());
   }
 
-  private void loseAnything(long start, long end) {
+  private void addUnreadableRange(long start, long end) {
     if (end - start < StoreRecords.BYTES_MIN) {
-      return; // Nothing, or a seal of the log.
+      // Too short for any record of the store: the range is empty, or held only a seal record of
+      // the write-ahead log itself.
+      return;
     }
     unknown.add(new LogEvent.Unknown(start, end));
-    groups.values().forEach(group -> group.loseAnything(start, end));
+    groups.values().forEach(group -> group.addUnreadableRange(start, end));
   }
 
-  private void take(WalRecord found) {
+  private void addRecord(WalRecord found) {
     try {
       if (found.type() != StoreRecords.STORE) {
         if (!tombstones.hides(found.stream(), found.start())) {
-          group(found.stream()).take(found);
+          group(found.stream()).addRecord(found);
         }
       } else if (found.word0() != StoreRecords.MAGIC || found.word1() != StoreRecords.VERSION) {
         throw new CodecException("version", found.word1(), "" + StoreRecords.VERSION);
       } else {
         storePosition = found.start();
       }
-    } catch (CodecException strange) {
+    } catch (CodecException invalid) {
       throw new StoreFormatException(
-          disk, "record at " + found.start(), "" + strange.getMessage(), "one of this release");
+          disk, "record at " + found.start(), "" + invalid.getMessage(), "one of this release");
     }
   }
 
@@ -100,7 +102,7 @@ final class StoreReplay implements Consumer<WalContents> {
         number,
         any -> {
           GroupEvents events = new GroupEvents(this::withoutBytes);
-          unknown.forEach(each -> events.loseAnything(each.start(), each.end()));
+          unknown.forEach(each -> events.addUnreadableRange(each.start(), each.end()));
           return events;
         });
   }
@@ -116,7 +118,9 @@ final class StoreReplay implements Consumer<WalContents> {
     return tombstones;
   }
 
-  /** The groups that are not removed yet. */
+  /**
+   * Returns the groups that have not yet been opened or dropped.
+   */
   Map<Integer, GroupEvents> groups() {
     return groups;
   }

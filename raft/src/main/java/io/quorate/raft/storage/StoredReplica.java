@@ -36,7 +36,9 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   /** The callback of the replica; null until it is registered. */
   private volatile @Nullable Runnable listener;
 
-  /** Was sent up to its end. If it is needed again, the receiver may have found it corrupt. */
+  /**
+   * The last snapshot that was sent completely. If it is requested again, the receiver may have rejected it as corrupt, so it is verified before it is resent.
+   */
   private volatile @Nullable SnapshotMark sent;
 
   private StoredReplica(
@@ -62,7 +64,9 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     }
   }
 
-  /** All nodes that start from one backup derive the same identity, before they send anything. */
+  /**
+   * Derives the group's identity from the header of a backup snapshot, so that all nodes that are restored from the same backup get the same identity without communicating.
+   */
   private static long identityOfBackup(SnapshotMark backup) {
     var digest = SnapshotStore.sha256();
     digest.update(SnapshotFile.header(backup, SnapshotStore.CHUNK_BYTES));
@@ -102,9 +106,9 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   }
 
   private void changed() {
-    Runnable told = listener;
-    if (told != null) {
-      told.run();
+    Runnable callback = listener;
+    if (callback != null) {
+      callback.run();
     }
   }
 
@@ -183,7 +187,8 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     int rewrites = log.rewrites();
     EntryRange range = log.range(firstIndex, lastIndex);
     return new Entries() {
-      private List<EntryBatch> readAnywhere() {
+      // A concurrent rewrite may have moved the batches; if so, look up their new positions.
+      private List<EntryBatch> readOrRetry() {
         try {
           return range.read();
         } catch (EntriesGoneException gone) {
@@ -202,7 +207,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
       @Override
       public List<EntryBatch> read() throws IOException {
         try {
-          return readAnywhere();
+          return readOrRetry();
         } catch (StorageException e) {
           throw new IOException(e);
         }
@@ -218,7 +223,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   @Override
   public void save(SnapshotMark mark, StateMachine.View view) throws IOException {
     try (SnapshotWriter writer = snapshots.write(mark)) {
-      view.writeTo(new Chunks(writer));
+      view.writeTo(new SnapshotOutputStream(writer));
       writer.finish();
     } catch (StorageException e) {
       throw new IOException(e);
@@ -228,7 +233,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   @Override
   public InputStream open(SnapshotMark mark) throws IOException {
     try {
-      return new Contents(snapshots.read(mark));
+      return new SnapshotInputStream(snapshots.read(mark));
     } catch (StorageException | IllegalArgumentException e) {
       throw new IOException(e);
     }
@@ -279,10 +284,10 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   }
 
   /** Writes a view to a snapshot. */
-  private static final class Chunks extends OutputStream {
+  private static final class SnapshotOutputStream extends OutputStream {
     private final SnapshotWriter writer;
 
-    Chunks(SnapshotWriter writer) {
+    SnapshotOutputStream(SnapshotWriter writer) {
       this.writer = writer;
     }
 
@@ -301,11 +306,11 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
    * Reads a snapshot's contents. Each chunk is verified, and the whole before the end of the
    * stream.
    */
-  private static final class Contents extends InputStream {
+  private static final class SnapshotInputStream extends InputStream {
     private final SnapshotReader reader;
     private @Nullable ByteBuffer chunk = ByteBuffer.allocate(0);
 
-    Contents(SnapshotReader reader) {
+    SnapshotInputStream(SnapshotReader reader) {
       this.reader = reader;
     }
 
@@ -338,7 +343,9 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     }
   }
 
-  /** A snapshot's file, to send it. */
+  /**
+   * The raw bytes of a snapshot file, for sending to another node.
+   */
   private record FileBytes(SnapshotReader reader, long size, Runnable onEnd)
       implements SnapshotBytes {
     @Override

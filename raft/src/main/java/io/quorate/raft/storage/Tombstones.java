@@ -12,10 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The groups that were dropped while the log still has records of them. All is in the name of a
- * file: {@code dropping-GROUP-POSITION} until the group's other files are deleted, then {@code
- * dropped-GROUP-POSITION}. The group's records before that position are ignored. Guarded by the
- * store's lock.
+ * Tracks the dropped groups that still have records in the shared log, so that recovery does not resurrect them. A tombstone is a file whose name carries all of its data: {@code dropping-GROUP-POSITION} until the group's other files are deleted, then {@code dropped-GROUP-POSITION}. Recovery ignores the group's records before that position. Guarded by the store's lock.
  */
 final class Tombstones {
   private static final Pattern NAME = Pattern.compile("(dropping|dropped)-(\\d{1,5})-(\\d{1,18})");
@@ -55,13 +52,15 @@ final class Tombstones {
     return tombstone != null && position < tombstone.position;
   }
 
-  /** The groups that may still have files. */
+  /**
+   * Returns the groups whose drop has not finished, and which may still have files.
+   */
   List<Integer> unfinished() {
     return all.values().stream().filter(each -> !each.isFinished).map(Tombstone::group).toList();
   }
 
   /**
-   * Decides the drop by renaming a file, for which a full disk has room; then deletes the slots.
+   * Commits the drop by creating the tombstone, then deletes the group's slot files. If possible, the tombstone is created by renaming an existing file, which works even when the disk is full.
    */
   void begin(int group, long position) throws IOException {
     Tombstone next = new Tombstone(group, position, false);
@@ -98,10 +97,9 @@ final class Tombstones {
   }
 
   /**
-   * At a start: deletes those that hide nothing, and keeps any from hiding what is written to a log
-   * that has become shorter.
+   * Reconciles the tombstones with the recovered log at startup. A finished tombstone is deleted once the records that it hides have been reclaimed. If the log has lost its tail, a tombstone beyond the end is moved back, because it would otherwise hide records that are written from now on.
    */
-  void fit(long firstPosition, long nextPosition) throws IOException {
+  void reconcile(long firstPosition, long nextPosition) throws IOException {
     for (Tombstone each : List.copyOf(all.values())) {
       if (each.position > nextPosition) {
         rename(each.name(), new Tombstone(each.group, nextPosition, each.isFinished));

@@ -3,10 +3,9 @@ package io.quorate.raft.storage;
 import java.util.Arrays;
 
 /**
- * Maps the writes that are not durable yet to the log position and the slot sequence number that
- * they depend on. A ring buffer; used by the group's thread only.
- *
- * <p>Invariant: writes and positions strictly increase, sequence numbers never decrease.
+ * Tracks the writes that are not yet durable, each with the log position and the slot sequence number that it depends on. Implemented as a ring buffer and used only by the group's thread.
+ * 
+ * <p>Invariant: write numbers strictly increase, and positions and sequence numbers never decrease.
  */
 final class WriteLedger {
   private long[] writes = new long[64];

@@ -20,7 +20,9 @@ public interface Receiver {
    */
   boolean receive(int group, long from, Message message);
 
-  /** Receives a message with the sender's stamp, which is 0 if it has sent none. */
+  /**
+   * Accepts a message together with the identity stamp of the sender's group, which is 0 if none was sent; see {@link Transport#send(int, long, Message, long)}.
+   */
   default boolean receive(int group, long from, Message message, long stamp) {
     return receive(group, from, message);
   }
@@ -61,7 +63,9 @@ public interface Receiver {
    */
   CompletableFuture<ByteBuffer> answer(int group, long from, ByteBuffer question);
 
-  /** Answers a request with the sender's stamp. */
+  /**
+   * Handles a call that carries the identity stamp of the sender's group.
+   */
   default CompletableFuture<ByteBuffer> answer(
       int group, long from, ByteBuffer question, long stamp) {
     return answer(group, from, question);

@@ -11,9 +11,13 @@ import io.quorate.raft.core.Message;
  */
 @Internal
 public enum Traffic {
-  /** Heartbeats, votes, reads and their answers: small, and elections depend on them. */
+  /**
+   * Heartbeats, votes, reads and their responses. They are small, and delaying them can trigger elections.
+   */
   CONTROL,
-  /** Entries and their answers. */
+  /**
+   * Log replication messages and their responses.
+   */
   ENTRIES;
 
   /** The class of a message. */

@@ -58,9 +58,7 @@ public interface Transport extends AutoCloseable {
   void send(int group, long to, Message message);
 
   /**
-   * Sends a message with an opaque stamp that names the history of the sender's group. A transport
-   * that does not pass it to the {@link Receiver} leaves nodes unprotected against those of other
-   * groups.
+   * Sends a message with an opaque identity stamp, which distinguishes the sender's group from groups with the same id but an unrelated log. If a transport does not pass the stamp to the {@link Receiver}, nodes cannot reject messages from such groups.
    */
   default void send(int group, long to, Message message, long stamp) {
     send(group, to, message);

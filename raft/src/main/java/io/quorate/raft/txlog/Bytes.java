@@ -10,14 +10,14 @@ import java.time.Instant;
 
 /** Encoders and strict decoders for the parts of commands, replies and the state. */
 final class Bytes {
-  static final int TIME = 12;
+  static final int TIME_BYTES = 12;
   private static final int NANOS_MAX = 999_999_999;
 
   private Bytes() {}
 
   /** Decodes a value. */
   @FunctionalInterface
-  interface Reading<T> {
+  interface Decoder<T> {
     T from(ByteBuffer in);
   }
 
@@ -26,11 +26,11 @@ final class Bytes {
    *
    * @throws TableFormatException if the bytes are too short, too long or invalid
    */
-  static <T> T whole(ByteBuffer bytes, Reading<T> reading) {
+  static <T> T decodeFully(ByteBuffer bytes, Decoder<T> decoder) {
     ByteBuffer in = bytes.slice();
     T read;
     try {
-      read = reading.from(in);
+      read = decoder.from(in);
     } catch (BufferUnderflowException e) {
       throw new TableFormatException("bytes: %d (expected: more)".formatted(bytes.remaining()), e);
     } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {

@@ -10,15 +10,17 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 /**
- * Limits a session's concurrent calls to the number of answers that it keeps; further calls wait.
+ * A sliding window over the calls of a client session. To deduplicate retries, the state machine caches at most {@link SessionMachine#ANSWERS_MAX} responses per session, so a call waits while it would be that far ahead of the oldest call in flight.
  */
 final class CallWindow {
   private final SessionClient client;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition room = lock.newCondition();
+  private final Condition notFull = lock.newCondition();
 
-  /** The numbers of the unanswered calls, in the order in which they began. */
-  private final TreeSet<Long> open = new TreeSet<>();
+  /**
+   * The sequence numbers of the calls in flight.
+   */
+  private final TreeSet<Long> inFlight = new TreeSet<>();
 
   private long last;
 
@@ -31,38 +33,36 @@ final class CallWindow {
   }
 
   /**
-   * Begins a call once there is room for it. An interrupt does not end the wait; the interrupt flag
-   * is kept.
-   *
-   * @param goOn as in {@link SessionClient#call(byte[], BooleanSupplier)}
-   * @return empty if there was no room in time; then nothing was sent
+   * Starts a call as soon as it fits into the window. Waits uninterruptibly and preserves the interrupt flag.
+   * @param shouldRetry whether to keep retrying; see {@link SessionClient#call(byte[], BooleanSupplier)}
+   * @return empty if the window stayed full until the deadline, in which case nothing was sent
    */
   Optional<CompletableFuture<byte[]>> begin(
-      byte[] command, BooleanSupplier goOn, Deadline deadline) {
+      byte[] command, BooleanSupplier shouldRetry, Deadline deadline) {
     lock.lock();
     try {
-      if (!awaitRoom(deadline)) {
+      if (!awaitCapacity(deadline)) {
         return Optional.empty();
       }
       long number = ++last;
-      open.add(number);
+      inFlight.add(number);
       // Inside the lock, so that the session numbers its calls in the same order.
-      CompletableFuture<byte[]> call = client.call(command, goOn);
-      return Optional.of(call.whenComplete((reply, failure) -> over(number)));
+      CompletableFuture<byte[]> call = client.call(command, shouldRetry);
+      return Optional.of(call.whenComplete((reply, failure) -> onCompleted(number)));
     } finally {
       lock.unlock();
     }
   }
 
   private boolean isFull() {
-    return !open.isEmpty() && last + 1 - open.first() >= SessionMachine.ANSWERS_MAX;
+    return !inFlight.isEmpty() && last + 1 - inFlight.first() >= SessionMachine.ANSWERS_MAX;
   }
 
-  private boolean awaitRoom(Deadline deadline) {
+  private boolean awaitCapacity(Deadline deadline) {
     boolean interrupted = false;
     while (isFull() && deadline.leftNanos() > 0) {
       try {
-        long unused = room.awaitNanos(deadline.leftNanos());
+        long unused = notFull.awaitNanos(deadline.leftNanos());
       } catch (InterruptedException e) {
         interrupted = true;
       }
@@ -73,12 +73,12 @@ final class CallWindow {
     return !isFull();
   }
 
-  private void over(long number) {
+  private void onCompleted(long number) {
     lock.lock();
     try {
-      open.remove(number);
+      inFlight.remove(number);
       if (!isFull()) {
-        room.signalAll();
+        notFull.signalAll();
       }
     } finally {
       lock.unlock();

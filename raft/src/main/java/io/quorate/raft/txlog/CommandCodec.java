@@ -22,8 +22,8 @@ final class CommandCodec {
   private static final byte RELEASE = 3;
   private static final byte APPEND = 4;
   private static final byte TICK = 5;
-  private static final int HEADER_BYTES = 2 + Bytes.TIME;
-  private static final int LIMITS_BYTES = 16 + Bytes.TIME;
+  private static final int HEADER_BYTES = 2 + Bytes.TIME_BYTES;
+  private static final int LIMITS_BYTES = 16 + Bytes.TIME_BYTES;
 
   private CommandCodec() {}
 
@@ -31,7 +31,7 @@ final class CommandCodec {
   static long size(TableCommand of) {
     return HEADER_BYTES
         + switch (of) {
-          case Acquire acquire -> (long) Bytes.TIME + LIMITS_BYTES + Bytes.size(acquire.owner());
+          case Acquire acquire -> (long) Bytes.TIME_BYTES + LIMITS_BYTES + Bytes.size(acquire.owner());
           case Renew renew -> Long.BYTES;
           case Release release -> Long.BYTES;
           case Append append -> size(append);
@@ -89,7 +89,7 @@ final class CommandCodec {
    * @throws TableFormatException if this release does not know it
    */
   static TableCommand decode(ByteBuffer bytes) {
-    return Bytes.whole(bytes, CommandCodec::read);
+    return Bytes.decodeFully(bytes, CommandCodec::read);
   }
 
   private static TableCommand read(ByteBuffer in) {

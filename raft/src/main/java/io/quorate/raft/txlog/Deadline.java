@@ -11,9 +11,9 @@ import java.time.Duration;
  */
 record Deadline(Ticker ticker, long atNanos) {
 
-  static Deadline after(Duration patience) {
+  static Deadline after(Duration timeout) {
     Ticker ticker = Ticker.system();
-    return new Deadline(ticker, ticker.nanos() + patience.toNanos());
+    return new Deadline(ticker, ticker.nanos() + timeout.toNanos());
   }
 
   /** The time left; zero or negative once the deadline has passed. */
@@ -21,7 +21,7 @@ record Deadline(Ticker ticker, long atNanos) {
     return atNanos - ticker.nanos();
   }
 
-  boolean isOver() {
+  boolean isExpired() {
     return leftNanos() <= 0;
   }
 }

@@ -19,13 +19,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocking calls to a group, each with a time-out. Commands go through a session, so that each
- * takes effect exactly once; an expired session is replaced.
- *
- * <p>If the outcome of a command is unknown at the time-out, it is retried in the background until
- * it is known. Until then reads wait for it, so that their result cannot be changed by it later.
- *
- * <p>An interrupt does not end a wait; the interrupt flag is kept.
+ * Makes blocking calls to a Raft group, each with a timeout. Commands go through a client session, which deduplicates retries so that a command is applied at most once (Raft dissertation, §6.3). An expired session is replaced.
+ * 
+ * <p>If the outcome of a command is unknown when its call times out, it is retried in the background until the outcome is known, and reads wait until then. Otherwise a coordinator could read the log, conclude that its append had failed, and act on that before the append is applied after all.
+ * 
+ * <p>All waits are uninterruptible and preserve the interrupt flag.
  */
 final class GroupCalls {
   private final RaftNode node;
@@ -35,9 +33,9 @@ final class GroupCalls {
   private @Nullable CompletableFuture<CallWindow> session;
 
   /** The commands whose callers have timed out, until their outcome is known. */
-  private final Map<Long, CompletableFuture<?>> pursued = new ConcurrentHashMap<>();
+  private final Map<Long, CompletableFuture<?>> unresolved = new ConcurrentHashMap<>();
 
-  private final AtomicLong pursuits = new AtomicLong();
+  private final AtomicLong unresolvedIds = new AtomicLong();
 
   GroupCalls(RaftNode node, Timers timers, RaftLogConfig config) {
     this.node = node;
@@ -58,16 +56,16 @@ final class GroupCalls {
       CallWindow window = await(session(), deadline);
       CompletableFuture<byte[]> call =
           window
-              .begin(bytes, () -> !deadline.isOver(), deadline)
+              .begin(bytes, () -> !deadline.isExpired(), deadline)
               .orElseThrow(() -> unavailable("too many calls are awaiting a response", null));
       try {
         return ReplyCodec.decode(get(call, deadline));
-      } catch (TimeoutException late) {
-        pursue(call);
+      } catch (TimeoutException timedOut) {
+        trackUnresolved(call);
         throw new OutcomeUnknownException(
-            "no answer in %s; it is retried in the background".formatted(config.patience()), late);
+            "no answer in %s; it is retried in the background".formatted(config.patience()), timedOut);
       } catch (CompletionException failed) {
-        if (isToBeSentAgain(failed.getCause())) {
+        if (isSafeToRetry(failed.getCause())) {
           replace(window);
         }
       }
@@ -82,7 +80,7 @@ final class GroupCalls {
         .thenCompose(
             window ->
                 window
-                    .begin(bytes, () -> !deadline.isOver(), Deadline.after(Duration.ZERO))
+                    .begin(bytes, () -> !deadline.isExpired(), Deadline.after(Duration.ZERO))
                     .orElseGet(() -> CompletableFuture.failedFuture(unavailable("busy", null))))
         .thenApply(ReplyCodec::decode);
   }
@@ -91,7 +89,7 @@ final class GroupCalls {
    * Whether a command was not applied because its session had expired, so that it is safe to send
    * it again.
    */
-  private static boolean isToBeSentAgain(@Nullable Throwable failure)
+  private static boolean isSafeToRetry(@Nullable Throwable failure)
       throws OutcomeUnknownException {
     return switch (failure) {
       case SessionExpiredException expired when !expired.mayHaveBeenApplied() -> true;
@@ -104,10 +102,10 @@ final class GroupCalls {
     };
   }
 
-  private void pursue(CompletableFuture<byte[]> call) {
-    long number = pursuits.incrementAndGet();
-    pursued.put(number, call);
-    var unused = call.whenComplete((reply, failure) -> pursued.remove(number));
+  private void trackUnresolved(CompletableFuture<byte[]> call) {
+    long number = unresolvedIds.incrementAndGet();
+    unresolved.put(number, call);
+    var unused = call.whenComplete((reply, failure) -> unresolved.remove(number));
   }
 
   private CompletableFuture<CallWindow> session() {
@@ -147,7 +145,7 @@ final class GroupCalls {
   <T> T read(Supplier<T> lookup) {
     Deadline deadline = Deadline.after(config.patience());
     await(
-        CompletableFuture.allOf(pursued.values().toArray(CompletableFuture[]::new))
+        CompletableFuture.allOf(unresolved.values().toArray(CompletableFuture[]::new))
             .handle((a, b) -> ""),
         deadline);
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -162,15 +160,15 @@ final class GroupCalls {
                 (seen, failure) -> {
                   if (failure == null) {
                     result.complete(seen);
-                  } else if (failure instanceof RaftException.Refused && !deadline.isOver()) {
-                    again(() -> attempt(lookup, result, deadline), result);
+                  } else if (failure instanceof RaftException.Refused && !deadline.isExpired()) {
+                    scheduleRetry(() -> attempt(lookup, result, deadline), result);
                   } else {
                     result.completeExceptionally(failure);
                   }
                 });
   }
 
-  private void again(Runnable attempt, CompletableFuture<?> result) {
+  private void scheduleRetry(Runnable attempt, CompletableFuture<?> result) {
     try {
       timers.after(config.pause(), attempt);
     } catch (IllegalStateException closed) {
@@ -190,29 +188,31 @@ final class GroupCalls {
           await(
               current.thenCompose(window -> window.client().close()).handle((a, b) -> ""),
               deadline);
-    } catch (LogUnavailableException late) {
-      // The session expires once others are opened.
+    } catch (LogUnavailableException timedOut) {
+      // Harmless: the session is eventually evicted as new ones are opened.
     }
   }
 
   private static <T> T await(CompletableFuture<T> future, Deadline deadline) {
     try {
       return get(future, deadline);
-    } catch (TimeoutException late) {
-      throw unavailable("the group did not respond in time", late);
+    } catch (TimeoutException timedOut) {
+      throw unavailable("the group did not respond in time", timedOut);
     } catch (CompletionException failed) {
       throw unavailable("the group did not respond", failed.getCause());
     }
   }
 
-  /** Waits for a future; an interrupt does not end the wait, and its flag is kept. */
+  /**
+   * Waits for a future uninterruptibly, preserving the interrupt flag.
+   */
   private static <T> T get(CompletableFuture<T> future, Deadline deadline) throws TimeoutException {
     long left = Math.max(1, deadline.leftNanos());
     try {
       return future.copy().orTimeout(left, TimeUnit.NANOSECONDS).join();
     } catch (CompletionException failed) {
-      if (failed.getCause() instanceof TimeoutException late && !future.isDone()) {
-        throw late;
+      if (failed.getCause() instanceof TimeoutException timedOut && !future.isDone()) {
+        throw timedOut;
       }
       throw failed;
     }

@@ -11,20 +11,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's clock for the log's time. It starts from the wall clock, then advances by the
- * monotonic ticker only, and jumps forward to the group's time if that is later.
- *
- * <p>Time must not go back after a crash. Therefore all nodes follow one rule: a committed reading
- * {@code t} allows any node to return times up to {@code t + AHEAD}, and a node that opens the log
- * or takes it over starts after that. Each append commits a reading, so a busy log needs no extra
- * commands for its time; an idle one commits at most one reading per {@link #AHEAD}.
+ * One node's clock for the time of the transaction log. It starts from the wall clock, then advances only with the monotonic ticker, and jumps forward to the group's time if that is later.
+ * 
+ * <p>The log's time must not go backwards after a crash or a failover, even if the next node's wall clock is behind. Committing every timestamp would be too slow, so time is reserved in advance: once a clock reading {@code t} is committed, a node may return times up to {@code t + AHEAD}, and a node that opens the log or takes it over starts no earlier than that. Each append commits a reading, so a busy log needs no extra commands, and an idle one commits at most one reading per {@link #AHEAD}.
  */
 final class LogClock {
   /** How far a returned time may be ahead of the last committed reading. */
   static final Duration AHEAD = Duration.ofSeconds(1);
 
-  /** How long to wait until a reading is committed; after that, time stands still. */
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  /**
+   * How long {@link #now} waits for a reading to be committed before it returns the ceiling instead.
+   */
+  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(2);
 
   private final Ticker ticker;
   private final ReentrantLock lock = new ReentrantLock();
@@ -34,13 +32,15 @@ final class LogClock {
   /** The latest time that may be returned. */
   private Instant ceiling = Instant.MIN;
 
-  private Instant given = Instant.MIN;
+  private Instant lastReturned = Instant.MIN;
 
-  /** The reading that is being committed, until its outcome is known. */
-  private @Nullable CompletableFuture<@Nullable Void> raising;
+  /**
+   * Completes when the latest attempt to commit a reading has succeeded or failed.
+   */
+  private @Nullable CompletableFuture<@Nullable Void> pendingCommit;
 
   /** Whether the last wait for a reading has timed out. */
-  private boolean late;
+  private boolean commitTimedOut;
 
   LogClock(Ticker ticker, Instant wall) {
     this.ticker = ticker;
@@ -52,7 +52,7 @@ final class LogClock {
   static Instant plus(Instant time, Duration duration) {
     try {
       return time.plus(duration);
-    } catch (DateTimeException | ArithmeticException beyond) {
+    } catch (DateTimeException | ArithmeticException overflow) {
       return Instant.MAX;
     }
   }
@@ -63,21 +63,21 @@ final class LogClock {
   Instant reading() {
     lock.lock();
     try {
-      return running();
+      return localTime();
     } finally {
       lock.unlock();
     }
   }
 
-  private Instant running() {
+  private Instant localTime() {
     return plus(base, Duration.ofNanos(ticker.nanos() - baseNanos));
   }
 
   /** Advances to the group's time, if that is later. */
-  void moveTo(Instant time) {
+  void advanceTo(Instant time) {
     lock.lock();
     try {
-      if (time.isAfter(running())) {
+      if (time.isAfter(localTime())) {
         base = time;
         baseNanos = ticker.nanos();
       }
@@ -90,19 +90,21 @@ final class LogClock {
    * Advances past every time that other nodes may have returned when this was the last committed
    * reading.
    */
-  void moveBehind(Instant agreed) {
-    moveTo(agreed.equals(Instant.MIN) ? agreed : plus(agreed, AHEAD));
+  void advancePastReserved(Instant committed) {
+    advanceTo(committed.equals(Instant.MIN) ? committed : plus(committed, AHEAD));
   }
 
-  /** A reading was committed. */
-  void agreed(Instant time) {
+  /**
+   * Raises the ceiling after a reading was committed.
+   */
+  void committed(Instant time) {
     Instant allowed = plus(time, AHEAD);
     lock.lock();
     try {
       if (allowed.isAfter(ceiling)) {
         ceiling = allowed;
       }
-      late = false;
+      commitTimedOut = false;
     } finally {
       lock.unlock();
     }
@@ -111,40 +113,40 @@ final class LogClock {
   /**
    * Returns the current time. If no reading can be committed, time stands still at the ceiling.
    *
-   * @param raise begins to commit a reading; {@link #agreed} is called before it completes
+   * @param commit begins to commit a reading; {@link #committed} is called before it completes
    */
-  Instant now(Function<Instant, CompletableFuture<?>> raise) {
+  Instant now(Function<Instant, CompletableFuture<?>> commit) {
     CompletableFuture<@Nullable Void> wait;
     Instant reading;
-    boolean mine = false;
-    boolean patient;
+    boolean shouldCommit = false;
+    boolean shouldWait;
     lock.lock();
     try {
-      reading = running();
+      reading = localTime();
       if (!reading.isAfter(ceiling)) {
-        return give();
+        return nextTime();
       }
-      CompletableFuture<@Nullable Void> underWay = raising;
-      if (underWay == null || underWay.isDone()) {
-        underWay = new CompletableFuture<>();
-        raising = underWay;
-        mine = true;
+      CompletableFuture<@Nullable Void> inFlight = pendingCommit;
+      if (inFlight == null || inFlight.isDone()) {
+        inFlight = new CompletableFuture<>();
+        pendingCommit = inFlight;
+        shouldCommit = true;
       }
-      wait = underWay;
-      patient = !late;
+      wait = inFlight;
+      shouldWait = !commitTimedOut;
     } finally {
       lock.unlock();
     }
-    if (mine) {
-      begin(reading, raise, wait);
+    if (shouldCommit) {
+      begin(reading, commit, wait);
     }
-    if (patient) {
+    if (shouldWait) {
       await(wait);
     }
     lock.lock();
     try {
-      late = reading.isAfter(ceiling);
-      return give();
+      commitTimedOut = reading.isAfter(ceiling);
+      return nextTime();
     } finally {
       lock.unlock();
     }
@@ -152,30 +154,32 @@ final class LogClock {
 
   private static void begin(
       Instant reading,
-      Function<Instant, CompletableFuture<?>> raise,
-      CompletableFuture<@Nullable Void> over) {
+      Function<Instant, CompletableFuture<?>> commit,
+      CompletableFuture<@Nullable Void> finished) {
     CompletableFuture<?> begun;
     try {
-      begun = raise.apply(reading);
+      begun = commit.apply(reading);
     } catch (RuntimeException | Error e) {
-      over.complete(null);
+      finished.complete(null);
       throw e;
     }
-    var unused = begun.whenComplete((done, failed) -> over.complete(null));
+    var unused = begun.whenComplete((done, failed) -> finished.complete(null));
   }
 
-  /** Waits; an interrupt does not end the wait, and its flag is kept. */
-  private static void await(CompletableFuture<@Nullable Void> raising) {
+  /**
+   * Waits for the commit uninterruptibly, preserving the interrupt flag.
+   */
+  private static void await(CompletableFuture<@Nullable Void> pendingCommit) {
     Void unused =
-        raising.copy().completeOnTimeout(null, PATIENCE.toNanos(), TimeUnit.NANOSECONDS).join();
+        pendingCommit.copy().completeOnTimeout(null, COMMIT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).join();
   }
 
-  private Instant give() {
-    Instant now = running();
+  private Instant nextTime() {
+    Instant now = localTime();
     Instant allowed = now.isAfter(ceiling) ? ceiling : now;
-    if (allowed.isAfter(given)) {
-      given = allowed;
+    if (allowed.isAfter(lastReturned)) {
+      lastReturned = allowed;
     }
-    return given;
+    return lastReturned;
   }
 }

@@ -28,8 +28,8 @@ public record RaftLogConfig(
     int appendBytesMax,
     Ticker ticker,
     InstantSource wall) {
-  private static final int APPEND_BYTES_LEAST = 1 << 10;
-  private static final int APPEND_BYTES_MOST = (16 << 20) - (64 << 10);
+  private static final int APPEND_BYTES_MIN = 1 << 10;
+  private static final int APPEND_BYTES_MAX = (16 << 20) - (64 << 10);
 
   public RaftLogConfig {
     requireNonNull(limits, "limits");
@@ -37,10 +37,10 @@ public record RaftLogConfig(
     requirePositive("pause", pause);
     requireNonNull(ticker, "ticker");
     requireNonNull(wall, "wall");
-    if (appendBytesMax < APPEND_BYTES_LEAST || appendBytesMax > APPEND_BYTES_MOST) {
+    if (appendBytesMax < APPEND_BYTES_MIN || appendBytesMax > APPEND_BYTES_MAX) {
       throw new IllegalArgumentException(
           "appendBytesMax: %d (expected: %d..%d)"
-              .formatted(appendBytesMax, APPEND_BYTES_LEAST, APPEND_BYTES_MOST));
+              .formatted(appendBytesMax, APPEND_BYTES_MIN, APPEND_BYTES_MAX));
     }
   }
 

@@ -24,7 +24,7 @@ import io.quorate.raft.txlog.TableReply.Full;
 import io.quorate.raft.txlog.TableReply.Held;
 import io.quorate.raft.txlog.TableReply.Locked;
 import io.quorate.raft.txlog.TableReply.Outcome;
-import io.quorate.raft.txlog.TransactionTable.Seen;
+import io.quorate.raft.txlog.TransactionTable.ReadResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -108,7 +108,7 @@ public final class RaftTransactionLog implements TransactionLog {
     requireNonNull(config, "config");
     RaftTransactionLog log = new RaftTransactionLog(node, table, config);
     try {
-      log.clock.moveBehind(log.calls.read(table::stats).latest());
+      log.clock.advancePastReserved(log.calls.read(table::stats).latest());
       Outcome unused = log.call(new TableCommand.Tick(log.clock.reading()));
       return log;
     } catch (RuntimeException | Error e) {
@@ -124,14 +124,14 @@ public final class RaftTransactionLog implements TransactionLog {
   @Override
   public Epoch acquire(String owner, Duration lease) throws EpochHeldException {
     requireOpen();
-    Epoch asking = new Epoch(owner, 0); // checks the name
+    Epoch requested = new Epoch(owner, 0); // Validates the owner's name.
     if (lease.isNegative() || lease.isZero()) {
       throw new IllegalArgumentException("lease: " + lease + " (expected: > 0)");
     }
-    clock.moveBehind(calls.read(table::stats).latest());
+    clock.advancePastReserved(calls.read(table::stats).latest());
     Instant reading = clock.reading();
     Outcome outcome =
-        call(new TableCommand.Acquire(reading, asking.owner(), lease, config.limits()));
+        call(new TableCommand.Acquire(reading, requested.owner(), lease, config.limits()));
     return switch (outcome) {
       case Acquired next -> {
         Epoch epoch = new Epoch(owner, next.epoch());
@@ -159,17 +159,17 @@ public final class RaftTransactionLog implements TransactionLog {
   public void release(Epoch epoch) {
     requireNonNull(epoch, "epoch");
     if (!closed.get()) {
-      giveUp(epoch);
+      releaseQuietly(epoch);
     }
   }
 
-  private void giveUp(Epoch epoch) {
+  private void releaseQuietly(Epoch epoch) {
     acquired.remove(epoch);
     try {
       Outcome unused = call(new TableCommand.Release(clock.reading(), epoch.number()));
-    } catch (LogUnavailableException away) {
+    } catch (LogUnavailableException unavailable) {
       LOG.warn(
-          "epoch not released: group={} epoch={} cause={}", node.group(), epoch, away.getMessage());
+          "epoch not released: group={} epoch={} cause={}", node.group(), epoch, unavailable.getMessage());
     }
   }
 
@@ -180,10 +180,10 @@ public final class RaftTransactionLog implements TransactionLog {
     requireOpen();
     LogRecord first = records.getFirst();
     TableCommand append = new TableCommand.Append(clock.reading(), epoch.number(), records);
-    requireFit(append);
+    requireWithinSizeLimit(append);
     Outcome outcome;
     try {
-      outcome = told(append, calls.call(append));
+      outcome = onReply(append, calls.call(append));
     } catch (OutcomeUnknownException unknown) {
       throw new IndeterminateException(
           "transaction %s: record %d: %s".formatted(first.tx(), first.seq(), unknown.getMessage()),
@@ -202,7 +202,7 @@ public final class RaftTransactionLog implements TransactionLog {
     }
   }
 
-  private void requireFit(TableCommand append) {
+  private void requireWithinSizeLimit(TableCommand append) {
     long size = CommandCodec.size(append);
     if (size > config.appendBytesMax()) {
       throw new IllegalArgumentException(
@@ -222,15 +222,15 @@ public final class RaftTransactionLog implements TransactionLog {
    */
   private Outcome call(TableCommand command) {
     try {
-      return told(command, calls.call(command));
+      return onReply(command, calls.call(command));
     } catch (OutcomeUnknownException unknown) {
       throw new LogUnavailableException(name() + ": " + unknown.getMessage(), unknown);
     }
   }
 
-  private Outcome told(TableCommand command, TableReply reply) {
-    clock.agreed(command.reading());
-    clock.moveTo(reply.latest());
+  private Outcome onReply(TableCommand command, TableReply reply) {
+    clock.committed(command.reading());
+    clock.advanceTo(reply.latest());
     return reply.outcome();
   }
 
@@ -239,9 +239,9 @@ public final class RaftTransactionLog implements TransactionLog {
         "%s: %s (expected: a response that this release supports)".formatted(name(), outcome));
   }
 
-  private <T> Seen<T> look(Supplier<Seen<T>> lookup) {
-    Seen<T> seen = calls.read(lookup);
-    clock.moveTo(seen.latest());
+  private <T> ReadResult<T> linearizableRead(Supplier<ReadResult<T>> lookup) {
+    ReadResult<T> seen = calls.read(lookup);
+    clock.advanceTo(seen.latest());
     return seen;
   }
 
@@ -249,14 +249,14 @@ public final class RaftTransactionLog implements TransactionLog {
   public List<LogRecord> read(TxId tx) {
     requireNonNull(tx, "tx");
     requireOpen();
-    return look(() -> table.read(tx)).value();
+    return linearizableRead(() -> table.read(tx)).value();
   }
 
   @Override
   public Optional<TxHead> head(TxId tx) {
     requireNonNull(tx, "tx");
     requireOpen();
-    return look(() -> table.head(tx)).value();
+    return linearizableRead(() -> table.head(tx)).value();
   }
 
   @Override
@@ -264,7 +264,7 @@ public final class RaftTransactionLog implements TransactionLog {
     requireLimit(limit);
     requireOpen();
     Instant reading = clock.reading();
-    Seen<Optional<List<TxHead>>> seen = look(() -> table.due(epoch.number(), reading, limit));
+    ReadResult<Optional<List<TxHead>>> seen = linearizableRead(() -> table.due(epoch.number(), reading, limit));
     if (seen.value().isEmpty()) {
       throw new FencedException(epoch, seen.newest());
     }
@@ -276,7 +276,7 @@ public final class RaftTransactionLog implements TransactionLog {
     requireLimit(limit);
     requireOpen();
     Set<TxHead.Status> wanted = Set.copyOf(statuses);
-    return look(() -> table.list(wanted, after, limit)).value();
+    return linearizableRead(() -> table.list(wanted, after, limit)).value();
   }
 
   private static void requireLimit(int limit) {
@@ -288,18 +288,18 @@ public final class RaftTransactionLog implements TransactionLog {
   /** Returns the current size of the table, using a linearizable read. */
   public TableStats stats() {
     requireOpen();
-    return look(table::stats).value();
+    return linearizableRead(table::stats).value();
   }
 
   @Override
   public Instant now() {
     requireOpen();
-    return clock.now(this::agreeOn);
+    return clock.now(this::commitTime);
   }
 
-  private CompletableFuture<?> agreeOn(Instant reading) {
+  private CompletableFuture<?> commitTime(Instant reading) {
     TableCommand tick = new TableCommand.Tick(reading);
-    return calls.begin(tick).thenApply(reply -> told(tick, reply));
+    return calls.begin(tick).thenApply(reply -> onReply(tick, reply));
   }
 
   private void requireOpen() {
@@ -313,7 +313,7 @@ public final class RaftTransactionLog implements TransactionLog {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    acquired.forEach(this::giveUp);
+    acquired.forEach(this::releaseQuietly);
     calls.close(config.patience());
     timers.close();
   }

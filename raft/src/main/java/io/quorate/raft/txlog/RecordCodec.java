@@ -25,7 +25,7 @@ final class RecordCodec {
   private RecordCodec() {}
 
   static long size(LogRecord of) {
-    long bytes = (long) FIXED_BYTES + of.body().length + (of.due() == null ? 0 : Bytes.TIME);
+    long bytes = (long) FIXED_BYTES + of.body().length + (of.due() == null ? 0 : Bytes.TIME_BYTES);
     if (!of.locks().isEmpty()) {
       bytes += Integer.BYTES;
       for (String lock : of.locks()) {

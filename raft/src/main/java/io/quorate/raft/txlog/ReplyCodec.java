@@ -17,7 +17,7 @@ import java.time.Instant;
 /** Encodes and decodes replies; the format is in the package description. */
 final class ReplyCodec {
   private static final int VERSION = 1;
-  private static final int HEADER_BYTES = 2 + Bytes.TIME;
+  private static final int HEADER_BYTES = 2 + Bytes.TIME_BYTES;
 
   private ReplyCodec() {}
 
@@ -47,7 +47,7 @@ final class ReplyCodec {
   private static int size(Outcome of) {
     return switch (of) {
       case Acquired acquired -> Long.BYTES;
-      case Held held -> Bytes.TIME + Bytes.size(held.holder());
+      case Held held -> Bytes.TIME_BYTES + Bytes.size(held.holder());
       case Fenced fenced -> Long.BYTES;
       case Conflict conflict -> Integer.BYTES;
       case Locked locked -> Bytes.size(locked.holder().value()) + Bytes.lockSize(locked.lock());
@@ -76,7 +76,7 @@ final class ReplyCodec {
    * @throws TableFormatException if this release does not know it
    */
   static TableReply decode(byte[] bytes) {
-    return Bytes.whole(ByteBuffer.wrap(bytes), ReplyCodec::read);
+    return Bytes.decodeFully(ByteBuffer.wrap(bytes), ReplyCodec::read);
   }
 
   private static TableReply read(ByteBuffer in) {

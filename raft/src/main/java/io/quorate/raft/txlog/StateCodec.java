@@ -96,9 +96,9 @@ final class StateCodec {
       Instant latest = instant();
       long epoch = in.readLong();
       String owner = name();
-      ByteBuffer rest = bytes(3 * Bytes.TIME + 2 * Long.BYTES);
+      ByteBuffer rest = bytes(3 * Bytes.TIME_BYTES + 2 * Long.BYTES);
       TableState state =
-          Bytes.whole(
+          Bytes.decodeFully(
               rest,
               all ->
                   new TableState(
@@ -147,13 +147,13 @@ final class StateCodec {
     private LogRecord record(TxId id, int seq) throws IOException {
       int size = in.readInt();
       requireAtLeast("record", size, 1);
-      return Bytes.whole(bytes(size), all -> RecordCodec.decode(all, id, seq));
+      return Bytes.decodeFully(bytes(size), all -> RecordCodec.decode(all, id, seq));
     }
 
-    private static void requireAtLeast(String field, long value, long least) {
-      if (value < least) {
+    private static void requireAtLeast(String field, long value, long minimum) {
+      if (value < minimum) {
         throw new IllegalArgumentException(
-            "%s: %d (expected: >= %d)".formatted(field, value, least));
+            "%s: %d (expected: >= %d)".formatted(field, value, minimum));
       }
     }
 
@@ -163,10 +163,12 @@ final class StateCodec {
     }
 
     private Instant instant() throws IOException {
-      return Bytes.whole(bytes(Bytes.TIME), Bytes::instant);
+      return Bytes.decodeFully(bytes(Bytes.TIME_BYTES), Bytes::instant);
     }
 
-    /** Reads bytes, without allocating memory for more than there are. */
+    /**
+     * Reads exactly {@code count} bytes. Memory is allocated as they arrive, so a corrupt length cannot exhaust the heap.
+     */
     private byte[] raw(int count) throws IOException {
       byte[] bytes = in.readNBytes(count);
       if (bytes.length < count) {

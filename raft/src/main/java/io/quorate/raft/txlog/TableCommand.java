@@ -6,12 +6,13 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The commands of a {@link TransactionTable}. Each carries the proposer's reading of the log's
- * time.
+ * The commands of a {@link TransactionTable}. Each carries a timestamp from the proposer's {@link LogClock}, because a deterministic state machine cannot read a clock itself.
  */
 sealed interface TableCommand {
 
-  /** The proposer's reading of the log's time; the table's time is the latest one. */
+  /**
+   * Returns the proposer's timestamp. The table's time is the highest timestamp applied so far.
+   */
   Instant reading();
 
   /** Acquires the next epoch. */

@@ -25,13 +25,12 @@ final class TableIndex {
   }
 
   /**
-   * The transactions with a due time, and those that belong to an older epoch, which are due at
-   * once.
+   * The open transactions that have a due time, and those left by an older epoch, which are due immediately.
    */
   private final TreeSet<Key> due = new TreeSet<>();
 
   /** The transactions without a due time that the newest epoch is working on. */
-  private final TreeSet<Key> inHand = new TreeSet<>();
+  private final TreeSet<Key> inProgress = new TreeSet<>();
 
   private final TreeSet<Key> ended = new TreeSet<>();
   private final Map<Status, NavigableSet<TxId>> byStatus = new EnumMap<>(Status.class);
@@ -48,24 +47,24 @@ final class TableIndex {
 
   void add(TxHead head, long newest) {
     of(head.status()).add(head.tx());
-    NavigableSet<Key> place = place(head, newest);
-    if (place != null) {
-      place.add(key(head));
+    NavigableSet<Key> index = indexFor(head, newest);
+    if (index != null) {
+      index.add(key(head));
     }
   }
 
   /** Removes a transaction, under whichever epoch it was added. */
   void remove(TxHead head, long newest) {
     of(head.status()).remove(head.tx());
-    NavigableSet<Key> place = place(head, newest);
-    if (place != null) {
-      place.remove(key(head));
+    NavigableSet<Key> index = indexFor(head, newest);
+    if (index != null) {
+      index.remove(key(head));
     }
   }
 
-  private @Nullable NavigableSet<Key> place(TxHead head, long newest) {
+  private @Nullable NavigableSet<Key> indexFor(TxHead head, long newest) {
     return switch (head.status()) {
-      case OPEN -> head.due() == null && head.epoch() == newest ? inHand : due;
+      case OPEN -> head.due() == null && head.epoch() == newest ? inProgress : due;
       case PARKED -> null;
       case ENDED -> ended;
     };
@@ -76,13 +75,17 @@ final class TableIndex {
     return new Key(at == null ? head.changedAt() : at, head.tx());
   }
 
-  /** A new epoch starts: the transactions that the last one was working on become due. */
-  void handOver() {
-    due.addAll(inHand);
-    inHand.clear();
+  /**
+   * Makes the transactions that the previous epoch was working on due, so that the new epoch's holder recovers them.
+   */
+  void onNewEpoch() {
+    due.addAll(inProgress);
+    inProgress.clear();
   }
 
-  /** The due transactions, the ones that are due longest first. */
+  /**
+   * Returns the due transactions, the most overdue first.
+   */
   List<TxId> due(Instant now, int limit) {
     List<TxId> found = new ArrayList<>();
     for (Key key : due) {
@@ -110,7 +113,7 @@ final class TableIndex {
   }
 
   /** The transaction that ended longest ago. */
-  @Nullable TxId longestEnded() {
+  @Nullable TxId oldestEnded() {
     return ended.isEmpty() ? null : ended.first().tx;
   }
 }

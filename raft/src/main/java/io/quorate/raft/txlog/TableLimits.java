@@ -22,13 +22,13 @@ import java.time.Duration;
  *     ended first are deleted even within {@code retention}; default 64 MiB, 0 or more
  */
 public record TableLimits(long liveBytesMax, Duration retention, long retainedBytesMax) {
-  private static final long LIVE_BYTES_LEAST = 64 << 10;
+  private static final long LIVE_BYTES_MIN = 64 << 10;
 
   public TableLimits {
     requireNonNull(retention, "retention");
-    if (liveBytesMax < LIVE_BYTES_LEAST) {
+    if (liveBytesMax < LIVE_BYTES_MIN) {
       throw new IllegalArgumentException(
-          "liveBytesMax: %d (expected: >= %d)".formatted(liveBytesMax, LIVE_BYTES_LEAST));
+          "liveBytesMax: %d (expected: >= %d)".formatted(liveBytesMax, LIVE_BYTES_MIN));
     }
     if (retention.isNegative()) {
       throw new IllegalArgumentException("retention: " + retention + " (expected: >= 0)");

@@ -46,6 +46,8 @@ record TableReply(Instant latest, Outcome outcome) {
   /** Refused: open transactions exceed {@link TableLimits#liveBytesMax}. */
   record Full(long liveBytes) implements Outcome {}
 
-  /** Refused: this release does not know the command. */
+  /**
+   * Refused: the command cannot be decoded, because it is malformed or comes from a newer release.
+   */
   record Senseless() implements Outcome {}
 }

@@ -31,22 +31,26 @@ import org.jspecify.annotations.Nullable;
  * depends on the earlier commands only, and no collection is iterated in hash order.
  */
 final class TableState {
-  /** The most ended transactions that one command deletes, so that no command takes long. */
-  static final int FORGET_MAX = 64;
+  /**
+   * The maximum number of ended transactions that one command purges, which bounds its latency.
+   */
+  static final int PURGE_MAX = 64;
 
   /** The holder of the log's epoch; an empty owner if there is none. */
   record Holder(long epoch, String owner, Duration lease, Instant expires) {
-    static final Holder NOBODY = new Holder(0, "", Duration.ZERO, Instant.MIN);
+    static final Holder NONE = new Holder(0, "", Duration.ZERO, Instant.MIN);
   }
 
   private final TreeMap<TxId, Tx> transactions = new TreeMap<>();
   private final Map<String, TxId> locks = new HashMap<>();
   private final TableIndex index = new TableIndex();
 
-  /** The latest reading of all commands. No record has a later time. */
+  /**
+   * The highest timestamp of any command applied so far. No record has a later time.
+   */
   private Instant latest = Instant.MIN;
 
-  private Holder holder = Holder.NOBODY;
+  private Holder holder = Holder.NONE;
   private TableLimits limits = TableLimits.defaults();
   private long liveBytes;
   private long retainedBytes;
@@ -90,19 +94,19 @@ final class TableState {
           case TableCommand.Append append -> append(append.epoch(), append.records());
           case TableCommand.Tick tick -> new Done();
         };
-    forget();
+    purgeEnded();
     return new TableReply(latest, outcome);
   }
 
-  private Outcome acquire(TableCommand.Acquire asked) {
-    boolean another = !holder.owner.isEmpty() && !holder.owner.equals(asked.owner());
-    if (another && holder.expires.isAfter(latest)) {
+  private Outcome acquire(TableCommand.Acquire request) {
+    boolean hasOtherOwner = !holder.owner.isEmpty() && !holder.owner.equals(request.owner());
+    if (hasOtherOwner && holder.expires.isAfter(latest)) {
       return new Held(holder.owner, Duration.between(latest, holder.expires));
     }
     long epoch = holder.epoch + 1;
-    holder = new Holder(epoch, asked.owner(), asked.lease(), LogClock.plus(latest, asked.lease()));
-    limits = asked.limits();
-    index.handOver();
+    holder = new Holder(epoch, request.owner(), request.lease(), LogClock.plus(latest, request.lease()));
+    limits = request.limits();
+    index.onNewEpoch();
     return new Acquired(epoch);
   }
 
@@ -127,6 +131,11 @@ final class TableState {
     return new Done();
   }
 
+  /**
+   * Appends records if the epoch, the sequence number, the size limit and the locks allow it.
+   * 
+   * <p>The epoch is a fencing token. It is checked here, in Raft log order, rather than when the command is proposed. An append by a former coordinator that is delayed past a takeover is therefore rejected on every node, and cannot contradict the decisions of the new coordinator.
+   */
   private Outcome append(long epoch, List<LogRecord> records) {
     if (!isNewest(epoch)) {
       return new Fenced(holder.epoch);
@@ -198,9 +207,9 @@ final class TableState {
   }
 
   /** Deletes ended transactions that are too old or exceed the limit. */
-  private void forget() {
-    for (int i = 0; i < FORGET_MAX; i++) {
-      TxId id = index.longestEnded();
+  private void purgeEnded() {
+    for (int i = 0; i < PURGE_MAX; i++) {
+      TxId id = index.oldestEnded();
       if (id == null) {
         return;
       }

@@ -65,32 +65,32 @@ public final class TransactionTable implements StateMachine {
    * @param latest the table's time
    * @param newest the number of the newest epoch
    */
-  record Seen<T>(Instant latest, long newest, T value) {}
+  record ReadResult<T>(Instant latest, long newest, T value) {}
 
-  private <T> Seen<T> seen(T value) {
-    return new Seen<>(state.latest(), state.holder().epoch(), value);
+  private <T> ReadResult<T> result(T value) {
+    return new ReadResult<>(state.latest(), state.holder().epoch(), value);
   }
 
-  Seen<List<LogRecord>> read(TxId tx) {
-    return seen(state.read(tx));
+  ReadResult<List<LogRecord>> read(TxId tx) {
+    return result(state.read(tx));
   }
 
-  Seen<Optional<TxHead>> head(TxId tx) {
-    return seen(state.head(tx));
+  ReadResult<Optional<TxHead>> head(TxId tx) {
+    return result(state.head(tx));
   }
 
   /** The due transactions; empty if {@code epoch} is not the newest one. */
-  Seen<Optional<List<TxHead>>> due(long epoch, Instant reading, int limit) {
+  ReadResult<Optional<List<TxHead>>> due(long epoch, Instant reading, int limit) {
     Instant now = reading.isAfter(state.latest()) ? reading : state.latest();
-    return seen(state.due(epoch, now, limit));
+    return result(state.due(epoch, now, limit));
   }
 
-  Seen<List<TxHead>> list(Set<TxHead.Status> statuses, @Nullable TxId after, int limit) {
-    return seen(state.list(statuses, after, limit));
+  ReadResult<List<TxHead>> list(Set<TxHead.Status> statuses, @Nullable TxId after, int limit) {
+    return result(state.list(statuses, after, limit));
   }
 
-  Seen<TableStats> stats() {
-    return seen(
+  ReadResult<TableStats> stats() {
+    return result(
         new TableStats(state.transactions().size(), state.liveBytes(), state.retainedBytes()));
   }
 }

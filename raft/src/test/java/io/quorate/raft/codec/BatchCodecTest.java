@@ -26,7 +26,7 @@ class BatchCodecTest {
           NodeIds.of(5),
           true);
 
-  private static EntryBatch any(SeededRandom random) {
+  private static EntryBatch randomBatch(SeededRandom random) {
     Payload payload =
         switch (random.below(3)) {
           case 0 ->
@@ -46,11 +46,11 @@ class BatchCodecTest {
   }
 
   @Test
-  void any_batch_comes_back_as_it_was_and_leaves_what_follows() {
+  void a_batch_round_trips_and_decoding_stops_at_its_end() {
     Seeds.check(
         500,
         random -> {
-          EntryBatch batch = any(random);
+          EntryBatch batch = randomBatch(random);
           ByteBuffer bytes = ByteBuffer.allocate(BatchCodec.encodedBytes(batch) + 8);
           bytes.put(0, new byte[] {9, 9, 9});
           bytes.position(3);
@@ -63,7 +63,7 @@ class BatchCodecTest {
   }
 
   @Test
-  void the_format_of_version_1_stays_as_it_is() {
+  void the_version_1_format_is_stable() {
     EntryBatch commands =
         new EntryBatch(5, 7, new Payload.Commands(2, ByteBuffer.wrap(new byte[] {1, 2, 3})));
     assertThat(HexFormat.of().formatHex(encoded(commands).array()))
@@ -96,7 +96,7 @@ class BatchCodecTest {
   }
 
   @Test
-  void header_and_payload_gathered_are_the_encoding_and_share_the_commands_bytes() {
+  void header_and_payload_form_the_encoding_without_copying_commands() {
     byte[] own = {1, 2, 3, 4, 5};
     ByteBuffer slice = ByteBuffer.wrap(own, 1, 3);
     EntryBatch batch = new EntryBatch(5, 7, new Payload.Commands(2, slice));
@@ -120,11 +120,11 @@ class BatchCodecTest {
   }
 
   @Test
-  void every_prefix_is_refused_and_moves_nothing() {
+  void truncated_input_is_rejected_without_moving_the_position() {
     Seeds.check(
         50,
         random -> {
-          ByteBuffer whole = encoded(any(random));
+          ByteBuffer whole = encoded(randomBatch(random));
           for (int length = 0; length < whole.limit(); length++) {
             ByteBuffer part = whole.slice(0, length);
             CodecException refusal =
@@ -136,17 +136,17 @@ class BatchCodecTest {
   }
 
   @Test
-  void what_is_accepted_has_this_encoding_and_no_other() {
+  void only_the_canonical_encoding_is_accepted() {
     Seeds.check(
         300,
         random -> {
-          ByteBuffer bytes = encoded(any(random));
+          ByteBuffer bytes = encoded(randomBatch(random));
           int at = random.below(Math.min(bytes.limit(), 64));
           bytes.put(at, (byte) (bytes.get(at) ^ 1 << random.below(8)));
-          ByteBuffer asWas = bytes.duplicate();
+          ByteBuffer original = bytes.duplicate();
           try {
             EntryBatch other = BatchCodec.decode(bytes);
-            assertThat(encoded(other)).isEqualTo(asWas.slice(0, bytes.position()));
+            assertThat(encoded(other)).isEqualTo(original.slice(0, bytes.position()));
           } catch (CodecException refused) {
             assertThat(refused.getMessage()).contains(refused.field()).contains("expected");
           }
@@ -154,7 +154,7 @@ class BatchCodecTest {
   }
 
   @Test
-  void a_length_that_is_not_there_is_refused_by_name_without_allocating_for_it() {
+  void an_oversized_length_or_unknown_version_is_rejected_with_the_field_name() {
     ByteBuffer bytes = encoded(new EntryBatch(5, 7, new Payload.NewTerm()));
     bytes.put(1, (byte) 1).putInt(24, Integer.MAX_VALUE);
     CodecException refusal =
@@ -166,7 +166,7 @@ class BatchCodecTest {
   }
 
   @Test
-  void a_membership_that_breaks_a_rule_is_refused() {
+  void an_invalid_membership_is_rejected() {
     ByteBuffer bytes = ByteBuffer.allocate(100);
     bytes.put((byte) 0).putShort((short) 1).putLong(4).putShort((short) 0);
     bytes.putShort((short) 1).putLong(4).putShort((short) 0).putShort((short) 0).flip();
@@ -180,7 +180,7 @@ class BatchCodecTest {
   }
 
   @Test
-  void commands_packed_are_the_commands_unpacked() {
+  void packed_commands_round_trip() {
     Seeds.check(
         200,
         random -> {
@@ -195,7 +195,7 @@ class BatchCodecTest {
   }
 
   @Test
-  void commands_of_another_number_or_length_are_refused() {
+  void commands_with_a_wrong_count_or_length_are_rejected() {
     Payload.Commands packed = CommandList.packArrays(List.of(new byte[3], new byte[4]));
     for (int count : new int[] {1, 3}) {
       Payload.Commands wrong = new Payload.Commands(count, packed.bytes());

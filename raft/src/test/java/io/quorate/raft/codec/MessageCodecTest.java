@@ -44,7 +44,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void every_message_comes_back_as_it_was() {
+  void every_message_round_trips() {
     Seeds.check(
         5_000,
         random -> {
@@ -56,7 +56,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void gathered_parts_are_the_same_bytes() {
+  void zero_copy_encoding_produces_the_same_bytes() {
     Seeds.check(
         2_000,
         random -> {
@@ -78,7 +78,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void the_format_does_not_change_unnoticed() {
+  void the_wire_format_is_stable() {
     assertThat(hex(new Message.PreVote(1, 2, 3)))
         .isEqualTo("01010000" + "0000000000000001" + "0000000000000002" + "0000000000000003");
     assertThat(hex(new Message.RequestVote(1, 2, 3, true))).startsWith("01030100");
@@ -110,7 +110,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void commands_are_neither_copied_out_nor_in() {
+  void commands_are_not_copied_by_encoding_or_decoding() {
     byte[] command = {1, 2, 3};
     List<ByteBuffer> parts = new ArrayList<>();
     Message message = append(commands(3, 7, command));
@@ -123,7 +123,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void damaged_bytes_are_refused_or_are_another_message() {
+  void corrupt_input_is_rejected_unless_it_is_a_canonical_message() {
     Seeds.check(
         5_000,
         random -> {
@@ -136,7 +136,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void short_and_long_bytes_are_refused() {
+  void truncated_input_and_trailing_bytes_are_rejected() {
     Seeds.check(
         500,
         random -> {
@@ -154,7 +154,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void noise_is_refused_or_is_a_message() {
+  void random_input_is_rejected_unless_it_is_a_canonical_message() {
     Seeds.check(
         5_000,
         random -> {
@@ -181,7 +181,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void what_does_not_follow_the_format_is_refused_by_name() {
+  void malformed_input_is_rejected_with_the_field_name() {
     String term = "0000000000000001";
     refused("version", "02010000" + term + term + term);
     refused("kind", "01000000" + term);
@@ -204,7 +204,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void batches_are_consecutive_and_their_terms_do_not_fall_or_pass_the_message() {
+  void batches_must_be_consecutive_with_non_decreasing_terms_up_to_the_message_term() {
     byte[] none = {};
     for (Message.Append wrong :
         List.of(
@@ -221,25 +221,25 @@ class MessageCodecTest {
   }
 
   @Test
-  void hostile_counts_allocate_next_to_nothing() {
+  void huge_counts_do_not_cause_large_allocations() {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     SeededRandom random = new SeededRandom(1);
     List<byte[]> hostile = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       byte[] bytes = encoded(RandomMessages.append(random)).array();
-      // Any four bytes may be a count or a length: make each as large as can be.
+      // Any four bytes may be a count or a length, so write a huge value at a random offset.
       int at = 12 + random.below(bytes.length - 15);
       ByteBuffer.wrap(bytes).putInt(at, Integer.MAX_VALUE - random.below(3));
       hostile.add(bytes);
     }
-    hostile.forEach(MessageCodecTest::decodedOrNot);
+    hostile.forEach(MessageCodecTest::tryDecode);
     long before = threads.getCurrentThreadAllocatedBytes();
-    hostile.forEach(MessageCodecTest::decodedOrNot);
+    hostile.forEach(MessageCodecTest::tryDecode);
     long each = (threads.getCurrentThreadAllocatedBytes() - before) / hostile.size();
     assertThat(each).as("bytes allocated for a hostile message").isLessThan(64 << 10);
   }
 
-  private static void decodedOrNot(byte[] bytes) {
+  private static void tryDecode(byte[] bytes) {
     try {
       assertThat(MessageCodec.decode(ByteBuffer.wrap(bytes))).isNotNull();
     } catch (CodecException refused) {

@@ -11,14 +11,18 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Any message that a core may say, drawn at random. */
+/**
+ * Generates random, valid Raft messages for property tests.
+ */
 public final class RandomMessages {
   private static final int KINDS = 14;
   private static final int COMMAND_BYTES_MAX = 40;
 
   private RandomMessages() {}
 
-  /** One of any kind. */
+  /**
+   * Returns a message of a random type.
+   */
   public static Message any(SeededRandom random) {
     long term = number(random);
     return switch (random.below(KINDS)) {
@@ -41,7 +45,9 @@ public final class RandomMessages {
     };
   }
 
-  /** Zero to four batches after any entry. */
+  /**
+   * Returns an append with zero to four batches at a random log position.
+   */
   public static Message.Append append(SeededRandom random) {
     long previousIndex = number(random) >>> 1;
     long previousTerm = number(random) >>> 1;
@@ -58,7 +64,9 @@ public final class RandomMessages {
         term, previousIndex, previousTerm, batches, number(random), number(random));
   }
 
-  /** A snapshot of any members. */
+  /**
+   * Returns an {@code InstallSnapshot} message with a random membership.
+   */
   public static Message.InstallSnapshot install(SeededRandom random) {
     SnapshotMark mark = new SnapshotMark(number(random) | 1, number(random) | 1, members(random));
     return new Message.InstallSnapshot(number(random), mark, number(random));
@@ -99,7 +107,9 @@ public final class RandomMessages {
             random.chance(0.5));
   }
 
-  /** Small, large and extreme ones that are not negative. */
+  /**
+   * Returns a non-negative number of random magnitude.
+   */
   private static long number(SeededRandom random) {
     return random.nextLong() >>> random.between(1, Long.SIZE - 1);
   }

@@ -16,7 +16,7 @@ class StartCodecTest {
   }
 
   @Test
-  void messages_have_one_encoding() {
+  void messages_round_trip_with_a_stable_encoding() {
     StartMessage started = new StartMessage.Started(1, 2, 3, 4, true, 5);
     StartMessage known = new StartMessage.StartKnown(1, 5, 6, true);
     assertThat(StartCodec.encode(started))
@@ -36,7 +36,7 @@ class StartCodecTest {
   }
 
   @Test
-  void what_does_not_follow_the_format_is_refused_by_name() {
+  void malformed_input_is_rejected_with_the_field_name() {
     refused("kind", "01110000" + ONE + ONE + ONE);
     refused("version", "020f0000" + ONE + ONE + ONE + ONE + ONE);
     refused("flag", "010f0200" + ONE + ONE + ONE + ONE + ONE);

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A group is dropped beside one that stays. */
+/**
+ * Tests dropping one of two groups that share a store.
+ */
 class DropTest {
   private static StoreWorld twoGroups() {
     StoreWorld world = StoreWorld.opened(1, 2);
@@ -28,16 +30,16 @@ class DropTest {
   }
 
   @Test
-  void its_space_is_freed_and_its_id_begins_anew() {
+  void dropping_a_group_frees_its_space_and_makes_its_id_reusable() {
     StoreWorld world = twoGroups();
     List<String> before = world.segments();
     world.store().drop(1, () -> {});
     assertThat(world.store().groups()).containsExactly(2);
     assertThat(world.segments()).doesNotContain(before.get(0), before.get(1));
-    beginsAnew(world);
+    assertIdIsReusable(world);
   }
 
-  private static void beginsAnew(StoreWorld world) {
+  private static void assertIdIsReusable(StoreWorld world) {
     world.close();
     world.groups.put(1, new StoreWorld.Group(1));
     world.reopen();
@@ -48,7 +50,7 @@ class DropTest {
   }
 
   @Test
-  void after_a_power_loss_at_any_operation_it_is_whole_or_gone() {
+  void a_drop_is_atomic_under_power_loss_at_any_operation() {
     Set<Boolean> seen = new HashSet<>();
     boolean isDone = false;
     for (int crash = 0; !isDone; crash++) {
@@ -59,14 +61,14 @@ class DropTest {
         StoreWorld after = world.fork(world.disk.copy().afterPowerLoss(choices), SimDisk::copy);
         after.openStore();
         after.store().dropping().forEach(group -> after.store().drop(group, () -> {}));
-        boolean isWhole = after.store().groups().contains(1);
-        seen.add(isWhole);
-        if (isWhole) {
+        boolean isIntact = after.store().groups().contains(1);
+        seen.add(isIntact);
+        if (isIntact) {
           assertThat(isDone).isFalse();
           after.close();
           after.reopen();
         } else {
-          beginsAnew(after);
+          assertIdIsReusable(after);
         }
       }
     }

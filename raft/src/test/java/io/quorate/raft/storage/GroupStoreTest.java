@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class GroupStoreTest {
 
   @Test
-  void a_new_group_begins_with_what_it_is_given() {
+  void a_new_group_starts_empty_with_the_initial_membership() {
     StoreWorld world = StoreWorld.opened(7);
     Restored restored = world.group(7).store().restored();
     assertThat(restored.hardState()).isEqualTo(HardState.NONE);
@@ -30,7 +30,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void what_was_written_is_there_after_a_restart() {
+  void writes_survive_a_restart() {
     StoreWorld world = StoreWorld.opened(1, 2);
     world.hardState(1, 3, 2);
     world.hardState(2, 1, 1);
@@ -51,7 +51,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void nothing_counts_before_the_log_and_the_slot_are_forced() {
+  void a_hard_state_is_persisted_only_after_both_log_and_slot_are_fsynced() {
     StoreWorld world = StoreWorld.opened(1);
     StoreWorld.Group group = world.group(1);
     world.hardState(1, 1, 1);
@@ -59,15 +59,15 @@ class GroupStoreTest {
     assertThat(group.store().persistedUpTo()).isZero();
     group.store().flush();
     assertThat(group.store().persistedUpTo()).isZero();
-    world.store().wal().pump(); // The log alone.
+    world.store().wal().pump(); // Syncs the log, but not the slot.
     assertThat(group.store().persistedUpTo()).isZero();
     world.store().pump();
     assertThat(group.store().persistedUpTo()).isEqualTo(2);
-    assertThat(group.told).isEqualTo(2);
+    assertThat(group.notifications).isEqualTo(2);
   }
 
   @Test
-  void one_force_serves_all_groups_of_a_turn() {
+  void one_fsync_covers_the_writes_of_all_groups() {
     StoreWorld world = StoreWorld.opened(1, 2, 3);
     for (int number = 1; number <= 3; number++) {
       world.hardState(number, 1, 1);
@@ -84,7 +84,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void a_truncated_suffix_never_comes_back() {
+  void a_truncated_suffix_does_not_reappear_after_a_restart() {
     StoreWorld world = StoreWorld.opened(1);
     world.hardState(1, 1, 1);
     world.append(1, 2, 100);
@@ -124,7 +124,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void what_is_not_durable_is_read_from_memory_whatever_the_cache_may_hold() {
+  void batches_that_are_not_yet_durable_are_readable_beyond_the_cache_limit() {
     StoreWorld world = StoreWorld.opened(1);
     world.hardState(1, 1, 1);
     for (int i = 0; i < 3; i++) {
@@ -134,7 +134,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void entries_that_are_gone_are_said_to_be_gone_and_why() {
+  void reading_unavailable_entries_fails_with_the_reason() {
     StoreWorld world = StoreWorld.opened(1);
     world.hardState(1, 1, 1);
     for (int i = 0; i < 40; i++) {
@@ -161,7 +161,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void compaction_gives_segments_back_and_carries_every_group_forward() {
+  void compaction_deletes_segments_and_preserves_the_state_of_every_group() {
     StoreWorld world = StoreWorld.opened(1, 2, 3);
     world.hardState(2, 5, 3);
     world.hardState(3, 9, 1);
@@ -187,7 +187,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void a_snapshot_takes_the_place_of_the_log() {
+  void an_installed_snapshot_replaces_the_log() {
     StoreWorld world = StoreWorld.opened(1);
     world.hardState(1, 4, 0);
     world.append(1, 5, 100);
@@ -211,7 +211,7 @@ class GroupStoreTest {
   }
 
   @Test
-  void a_snapshot_received_but_not_installed_counts_at_the_next_start() {
+  void a_snapshot_that_was_received_but_not_installed_is_used_after_a_restart() {
     StoreWorld world = StoreWorld.opened(1);
     world.hardState(1, 2, 0);
     world.append(1, 5, 100);
@@ -230,17 +230,17 @@ class GroupStoreTest {
   }
 
   @Test
-  void the_end_of_doubt_is_remembered() {
+  void clearing_the_in_doubt_flag_preserves_the_hard_state() {
     StoreWorld world = StoreWorld.opened(1);
     world.hardState(1, 2, 3);
     world.group(1).store().doubtOver(++world.group(1).write);
-    world.group(1).remember();
+    world.group(1).recordState();
     world.restart();
     assertThat(world.group(1).hardState).isEqualTo(new HardState(2, 3));
   }
 
   @Test
-  void callers_mistakes_are_refused_before_anything_is_written() {
+  void invalid_arguments_are_rejected_before_anything_is_written() {
     StoreWorld world = StoreWorld.opened(1);
     GroupStore store = world.group(1).store();
     world.hardState(1, 1, 1);

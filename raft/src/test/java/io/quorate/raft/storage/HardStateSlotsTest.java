@@ -26,39 +26,41 @@ class HardStateSlotsTest {
     return slots;
   }
 
-  private static HardStateSlots found(SimDisk disk) throws IOException {
+  private static HardStateSlots reopened(SimDisk disk) throws IOException {
     HardStateSlots slots = new HardStateSlots(disk, 7);
     slots.read();
     return slots;
   }
 
   @Test
-  void a_written_state_survives_the_power_alone() throws IOException {
+  void a_written_state_survives_a_power_loss() throws IOException {
     for (int states = 1; states <= 5; states++) {
       SimDisk disk = new SimDisk();
       written(disk, states);
-      HardStateSlots slots = found(disk.afterPowerLoss(Choices.oldest()));
+      HardStateSlots slots = reopened(disk.afterPowerLoss(Choices.oldest()));
       assertThat(slots.newest())
           .isEqualTo(new HardStateSlots.Slot(states, state(states), 100 * states));
       assertThat(slots.isComplete()).isEqualTo(states > 1);
     }
   }
 
-  /** An earlier release under an Arabic locale. */
+  /**
+   * Earlier releases wrote such names when they ran under an Arabic locale.
+   */
   @Test
-  void files_whose_names_have_other_digits_are_found() throws IOException {
+  void files_with_localized_digits_in_their_names_are_found() throws IOException {
     SimDisk disk = new SimDisk();
     written(disk, 3);
     disk.rename("hard-state-00007-a", "hard-state-\u0660\u0660\u0660\u0660\u0667-a");
     disk.rename("hard-state-00007-b", "hard-state-\u0660\u0660\u0660\u0660\u0667-b");
-    HardStateSlots slots = found(disk);
+    HardStateSlots slots = reopened(disk);
     slots.write(4, state(4), 400);
-    assertThat(found(disk).newest()).isEqualTo(new HardStateSlots.Slot(4, state(4), 400));
+    assertThat(reopened(disk).newest()).isEqualTo(new HardStateSlots.Slot(4, state(4), 400));
     assertThat(disk.list()).hasSize(2);
   }
 
   @Test
-  void a_write_torn_at_any_byte_leaves_the_state_before() throws IOException {
+  void a_write_torn_at_any_byte_leaves_the_old_or_the_new_state() throws IOException {
     for (int states = 1; states <= 4; states++) {
       for (int kept = 0; kept <= 64; kept++) {
         SimDisk disk = new SimDisk();
@@ -70,7 +72,7 @@ class HardStateSlotsTest {
                 catchThrowableOfType(
                     IOException.class, () -> slots.write(next, state(next), 100 * next)))
             .isNotNull();
-        HardStateSlots after = found(disk.afterPowerLoss(Choices.newest()));
+        HardStateSlots after = reopened(disk.afterPowerLoss(Choices.newest()));
         assertThat(requireNonNull(after.newest()).sequence())
             .as("%d bytes of write %d", kept, next)
             .isBetween((long) states, (long) next);
@@ -79,14 +81,14 @@ class HardStateSlotsTest {
   }
 
   @Test
-  void a_flipped_bit_makes_a_slot_unreadable_and_never_another_state() throws IOException {
+  void a_flipped_bit_is_detected_and_the_other_slot_is_used() throws IOException {
     SimDisk disk = new SimDisk();
     written(disk, 4);
     for (String name : disk.list()) {
       for (int bit = 0; bit < 52 * 8; bit++) {
-        SimDisk rotten = disk.copy();
-        rotten.flip(name, bit / 8, bit % 8);
-        HardStateSlots slots = found(rotten);
+        SimDisk corrupted = disk.copy();
+        corrupted.flip(name, bit / 8, bit % 8);
+        HardStateSlots slots = reopened(corrupted);
         assertThat(slots.isComplete()).isFalse();
         assertThat(requireNonNull(slots.newest()).sequence()).isIn(3L, 4L);
       }

@@ -7,7 +7,9 @@ import io.quorate.raft.log.Payload;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Which batches stay in memory. */
+/**
+ * Tests the eviction policy of the batch cache. A batch is settled once it is applied and every responsive node has it.
+ */
 class LogPositionsTest {
   private static final int BATCHES = 32;
   private static final EntryBatch BATCH = batch(1);
@@ -32,13 +34,13 @@ class LogPositionsTest {
   }
 
   @Test
-  void batches_that_a_node_may_lack_fill_the_cache() {
+  void batches_that_a_follower_may_still_need_can_fill_the_cache() {
     append(BATCHES, Long.MAX_VALUE);
     assertThat(cached()).isEqualTo(16);
   }
 
   @Test
-  void settled_batches_take_a_sixteenth_of_it() {
+  void settled_batches_use_at_most_a_sixteenth_of_the_cache() {
     append(BATCHES, Long.MAX_VALUE);
     positions.settled(BATCHES - 4, Long.MAX_VALUE);
     assertThat(cached()).as("those that are not settled").isEqualTo(4);
@@ -49,7 +51,7 @@ class LogPositionsTest {
   }
 
   @Test
-  void batches_that_are_not_durable_stay() {
+  void batches_are_not_evicted_before_they_are_durable() {
     append(BATCHES, 1);
     positions.settled(BATCHES, 1);
     assertThat(cached()).isEqualTo(BATCHES);
@@ -58,7 +60,7 @@ class LogPositionsTest {
   }
 
   @Test
-  void what_is_truncated_or_replaced_leaves_the_cache() {
+  void truncated_and_replaced_batches_are_evicted() {
     append(8, Long.MAX_VALUE);
     positions.settled(2, Long.MAX_VALUE);
     positions.truncateFrom(5);

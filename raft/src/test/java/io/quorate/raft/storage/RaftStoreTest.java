@@ -23,7 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RaftStoreTest {
 
-  /** Fills a disk; returns the world at the first refusal, which changed nothing. */
+  /**
+   * Returns a store whose disk has been filled with entries until only the reserved space is left.
+   */
   private static StoreWorld full() {
     StoreWorld world = new StoreWorld(StoreWorld.SMALL, 1);
     world.disk.capacityBytes(60 << 10);
@@ -38,7 +40,7 @@ class RaftStoreTest {
   }
 
   @Test
-  void a_full_disk_refuses_entries_takes_votes_and_has_room_again_after_compaction() {
+  void a_full_disk_rejects_entries_but_accepts_votes_and_recovers_after_compaction() {
     StoreWorld world = full();
     StoreWorld.Group group = world.group(1);
     EntryBatch more = StoreWorld.batch(1, group.lastIndex() + 1, 1, 1000);
@@ -62,7 +64,7 @@ class RaftStoreTest {
   }
 
   @Test
-  void a_failed_force_stops_all_groups_and_what_was_durable_stays() {
+  void a_failed_fsync_stops_all_groups_and_preserves_durable_writes() {
     StoreWorld world = StoreWorld.opened(1, 2);
     world.hardState(1, 1, 1);
     world.append(1, 1, 10);
@@ -74,7 +76,7 @@ class RaftStoreTest {
     assertThat(first.persistedUpTo()).isEqualTo(2);
     assertThat(first.failure()).isPresent();
     for (int number = 1; number <= 2; number++) {
-      assertThat(world.group(number).told).isPositive();
+      assertThat(world.group(number).notifications).isPositive();
       GroupStore store = world.group(number).store();
       assertThat(
               catchThrowableOfType(
@@ -129,7 +131,7 @@ class RaftStoreTest {
   }
 
   @Test
-  void a_group_that_is_not_opened_holds_the_log_back() {
+  void an_unopened_group_prevents_segments_from_being_reclaimed() {
     StoreWorld world = StoreWorld.opened(1, 2);
     world.hardState(1, 1, 1);
     world.hardState(2, 4, 2);
@@ -155,7 +157,7 @@ class RaftStoreTest {
   }
 
   @Test
-  void rot_that_comes_later_is_told_to_who_reads() {
+  void corruption_after_opening_is_reported_to_the_reader() {
     StoreWorld world = StoreWorld.opened(1);
     world.hardState(1, 1, 1);
     for (int i = 0; i < 6; i++) {
@@ -171,7 +173,7 @@ class RaftStoreTest {
   }
 
   @Test
-  void a_disk_that_lies_about_a_force_is_found_out_by_the_slot() {
+  void the_slot_detects_log_records_lost_by_a_disk_that_ignores_fsync() {
     StoreWorld world = StoreWorld.opened(1);
     world.hardState(1, 1, 1);
     world.sync();
@@ -194,15 +196,15 @@ class RaftStoreTest {
   }
 
   @Test
-  void a_store_with_threads_on_files_tells_when_all_is_durable(@TempDir Path directory)
+  void a_threaded_store_on_real_files_signals_when_writes_are_durable(@TempDir Path directory)
       throws InterruptedException {
     List<EntryBatch> written = new ArrayList<>();
     for (int start = 1; start <= 2; start++) {
-      Semaphore told = new Semaphore(0);
+      Semaphore notifications = new Semaphore(0);
       SnapshotStore snapshots = SnapshotStore.open(directory.resolve("snapshots"));
       try (RaftStore store =
           RaftStore.open(directory.resolve("log"), RaftStoreConfig.defaults().cacheBytesMax(0))) {
-        GroupStore group = store.open(3, StoreWorld.BEGINNING, snapshots, told::release);
+        GroupStore group = store.open(3, StoreWorld.BEGINNING, snapshots, notifications::release);
         assertThat(group.restored().boot() / GroupState.BOOT_STEP).isEqualTo(start);
         assertThat(group.lastIndex()).isEqualTo(written.size());
         long write = 0;
@@ -214,7 +216,7 @@ class RaftStoreTest {
           group.flush();
         }
         while (group.persistedUpTo() < write) {
-          assertThat(told.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+          assertThat(notifications.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
         }
         assertThat(group.read(1, group.lastIndex())).isEqualTo(written);
       }

@@ -42,7 +42,7 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void contents_come_back_whatever_their_size() {
+  void snapshots_of_any_size_round_trip() {
     for (int bytes : new int[] {0, 1, 63, 64, 65, 128, 1000}) {
       SimDisk disk = new SimDisk();
       StoreWorld.writeSnapshot(open(disk), NEW, bytes);
@@ -78,7 +78,7 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void an_older_one_that_is_received_is_kept_until_it_is_restored() {
+  void an_older_received_snapshot_is_kept_until_it_is_restored() {
     SnapshotStore store = open(new SimDisk());
     received(store, 40);
     received(store, 50);
@@ -100,7 +100,7 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void one_that_is_given_up_leaves_nothing() throws IOException {
+  void an_abandoned_snapshot_leaves_no_file() throws IOException {
     SimDisk disk = new SimDisk();
     SnapshotStore store = open(disk);
     try (SnapshotWriter writer = store.write(NEW)) {
@@ -111,10 +111,10 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void the_power_goes_at_every_operation_and_what_is_there_is_whole() {
-    SimDisk whole = new SimDisk();
-    write(whole);
-    for (int crash = 0; crash < whole.changes(); crash++) {
+  void a_power_loss_at_any_operation_leaves_only_complete_snapshots() {
+    SimDisk faultFree = new SimDisk();
+    write(faultFree);
+    for (int crash = 0; crash < faultFree.changes(); crash++) {
       SimDisk disk = new SimDisk();
       disk.plan(FaultPlan.at(crash, new Fault.PowerLoss(crash * 7 % 60)));
       int at = crash;
@@ -137,12 +137,14 @@ class SnapshotStoreTest {
       }
       SnapshotStore oldest = open(disk.afterPowerLoss(Choices.oldest()));
       if (oldest.latest().isEmpty()) {
-        assertThat(crash).as("the first one was finished").isLessThan(whole.changes() / 2 + 2);
+        assertThat(crash).as("the first one was finished").isLessThan(faultFree.changes() / 2 + 2);
       }
     }
   }
 
-  /** Returns how many were finished. */
+  /**
+   * Writes two snapshots and returns their count.
+   */
   private static int write(SimDisk disk) {
     SnapshotStore store = open(disk);
     StoreWorld.writeSnapshot(store, OLD, 150);
@@ -151,21 +153,21 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void a_flip_of_any_byte_is_found_and_the_older_one_taken() {
+  void corruption_of_any_byte_causes_a_fallback_to_the_older_snapshot() {
     SimDisk disk = new SimDisk();
     write(disk);
     String name = SnapshotFile.name(NEW);
     int length = disk.contents(name).length;
     for (int at = 0; at < length; at++) {
-      SimDisk rotten = disk.copy();
-      rotten.flip(name, at, at % 8);
-      assertThat(open(rotten).latest()).as("byte %d", at).contains(OLD);
+      SimDisk corrupted = disk.copy();
+      corrupted.flip(name, at, at % 8);
+      assertThat(open(corrupted).latest()).as("byte %d", at).contains(OLD);
     }
     System.out.println(length + " bytes flipped");
   }
 
   @Test
-  void one_of_a_newer_release_is_refused_and_not_deleted() throws IOException {
+  void a_snapshot_from_a_newer_release_is_rejected_but_not_deleted() throws IOException {
     SimDisk disk = new SimDisk();
     write(disk);
     for (int at = 4; at < 8; at++) {
@@ -177,7 +179,7 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void one_that_rots_while_the_store_is_open_is_not_handed_out_to_its_end() {
+  void corruption_after_opening_is_detected_while_reading() {
     SimDisk disk = new SimDisk();
     SnapshotStore store = open(disk);
     StoreWorld.writeSnapshot(store, NEW, 300);
@@ -216,7 +218,7 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void receiving_goes_on_after_a_restart_where_whole_chunks_end() {
+  void a_transfer_resumes_from_the_last_complete_chunk_after_a_restart() {
     SnapshotStore from = sender();
     SimDisk disk = new SimDisk();
     try (SnapshotReceiver first = open(disk).receive(NEW)) {
@@ -234,7 +236,7 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void receiving_after_the_power_went_takes_nothing_that_is_not_whole() {
+  void a_transfer_resumed_after_a_power_loss_produces_an_intact_snapshot() {
     SnapshotStore from = sender();
     for (long seed = 0; seed < 50; seed++) {
       SimDisk disk = new SimDisk();
@@ -252,13 +254,13 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void what_was_received_wrong_is_refused_and_dropped() throws IOException {
+  void an_incomplete_or_mismatched_transfer_is_rejected_and_deleted() throws IOException {
     SnapshotStore from = sender();
     SimDisk disk = new SimDisk();
     SnapshotStore to = open(disk);
-    SnapshotReceiver short_ = to.receive(NEW);
-    receive(from, short_, 300);
-    assertThat(catchThrowableOfType(SnapshotDamagedException.class, short_::finish)).isNotNull();
+    SnapshotReceiver incomplete = to.receive(NEW);
+    receive(from, incomplete, 300);
+    assertThat(catchThrowableOfType(SnapshotDamagedException.class, incomplete::finish)).isNotNull();
     assertThat(disk.list()).isEmpty();
     SnapshotReceiver other = to.receive(new SnapshotMark(21, 2, MEMBERS));
     ByteBuffer all = file(from, NEW, 0, 10_000);
@@ -270,7 +272,7 @@ class SnapshotStoreTest {
   }
 
   @Test
-  void a_part_that_is_older_than_what_is_there_is_dropped_at_the_next_start() throws IOException {
+  void an_obsolete_partial_transfer_is_deleted_at_startup() throws IOException {
     SimDisk disk = new SimDisk();
     SnapshotStore store = open(disk);
     store.receive(OLD).close();

@@ -16,13 +16,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * One life of two groups on one disk: terms, votes, entries, truncation, snapshots of their own and
- * of others, compaction, rewrites, restarts. At every operation of either disk something goes
- * wrong; what comes after must be a state the groups were in, with all that was told to be durable.
+ * Crash-consistency tests. A workload of two groups covers terms, votes, appends, truncation, local and received snapshots, compaction, rewrites and restarts. A fault is injected at each disk operation in turn. Recovery must then produce a state that the groups actually had, and that includes every write reported as durable.
  */
 class StoreCrashTest {
 
-  private static List<Runnable> life(StoreWorld world) {
+  private static List<Runnable> workload(StoreWorld world) {
     List<Runnable> steps = new ArrayList<>();
     steps.add(world::open);
     steps.add(() -> world.hardState(1, 1, 2));
@@ -65,11 +63,11 @@ class StoreCrashTest {
     return steps;
   }
 
-  private static boolean live(StoreWorld world) {
-    return life(world).stream().allMatch(StoreWorld::survives);
+  private static boolean runWorkload(StoreWorld world) {
+    return workload(world).stream().allMatch(StoreWorld::survives);
   }
 
-  private static StoreWorld unborn() {
+  private static StoreWorld newWorld() {
     return new StoreWorld(StoreWorld.SMALL, 1, 2);
   }
 
@@ -81,28 +79,29 @@ class StoreCrashTest {
     return all;
   }
 
-  private static void checkWhatIsLeft(StoreWorld world, int crash) {
+  private static void checkRecovery(StoreWorld world, int crash) {
     for (Choices choices : choices(crash)) {
       StoreWorld after =
           world.fork(
               world.disk.copy().afterPowerLoss(choices),
               disk -> disk.copy().afterPowerLoss(choices));
       after.reopen();
-      checkGoesOn(after);
+      checkAcceptsWrites(after);
     }
     StoreWorld killed =
         world.fork(world.disk.copy().afterProcessDeath(), disk -> disk.copy().afterProcessDeath());
     killed.reopen();
-    // What was found after a kill was made durable: it stays when the power goes, too.
+    // Recovery after a process kill must fsync the state that it finds, so that this state also
+    // survives a subsequent power loss.
     StoreWorld again =
         killed.fork(
             killed.disk.copy().afterPowerLoss(Choices.oldest()),
             disk -> disk.copy().afterPowerLoss(Choices.oldest()));
     again.reopen();
-    checkGoesOn(killed);
+    checkAcceptsWrites(killed);
   }
 
-  private static void checkGoesOn(StoreWorld world) {
+  private static void checkAcceptsWrites(StoreWorld world) {
     for (int number = 1; number <= 2; number++) {
       world.hardState(number, world.group(number).hardState.term() + 1, 1);
       world.append(number, 2, 100);
@@ -112,59 +111,60 @@ class StoreCrashTest {
   }
 
   @Test
-  void the_power_goes_at_every_operation_of_the_log_and_the_slots() {
-    StoreWorld whole = unborn();
-    assertThat(live(whole)).isTrue();
-    int changes = whole.disk.changes();
+  void recovers_from_a_power_loss_at_every_log_and_slot_operation() {
+    StoreWorld faultFree = newWorld();
+    assertThat(runWorkload(faultFree)).isTrue();
+    int changes = faultFree.disk.changes();
     assertThat(changes).isBetween(80, 2000);
     System.out.println("power goes at each of " + changes + " operations");
     for (int crash = 0; crash < changes; crash++) {
-      StoreWorld world = unborn();
+      StoreWorld world = newWorld();
       world.disk.plan(FaultPlan.at(crash, new Fault.PowerLoss(crash * 37 % 1500)));
-      assertThat(live(world)).as("crash at %d", crash).isFalse();
-      checkWhatIsLeft(world, crash);
+      assertThat(runWorkload(world)).as("crash at %d", crash).isFalse();
+      checkRecovery(world, crash);
     }
   }
 
   @Test
-  void the_power_goes_at_every_operation_of_the_snapshots() {
-    StoreWorld whole = unborn();
-    assertThat(live(whole)).isTrue();
+  void recovers_from_a_power_loss_at_every_snapshot_operation() {
+    StoreWorld faultFree = newWorld();
+    assertThat(runWorkload(faultFree)).isTrue();
     for (int number = 1; number <= 2; number++) {
-      int changes = whole.group(number).snapshotDisk.changes();
+      int changes = faultFree.group(number).snapshotDisk.changes();
       assertThat(changes).isGreaterThan(7);
       System.out.println("power goes at each of " + changes + " operations of " + number);
       for (int crash = 0; crash < changes; crash++) {
-        StoreWorld world = unborn();
+        StoreWorld world = newWorld();
         SimDisk disk = world.group(number).snapshotDisk;
         disk.plan(FaultPlan.at(crash, new Fault.PowerLoss(crash * 31 % 100)));
-        assertThat(live(world)).as("crash at %d", crash).isFalse();
-        checkWhatIsLeft(world, crash);
+        assertThat(runWorkload(world)).as("crash at %d", crash).isFalse();
+        checkRecovery(world, crash);
       }
     }
   }
 
   @Test
-  void an_error_at_every_operation_loses_nothing_that_was_told_to_be_durable() {
-    StoreWorld whole = unborn();
-    assertThat(live(whole)).isTrue();
-    for (int error = 0; error < whole.disk.changes(); error++) {
-      StoreWorld world = unborn();
+  void an_io_error_at_any_operation_loses_no_durable_write() {
+    StoreWorld faultFree = newWorld();
+    assertThat(runWorkload(faultFree)).isTrue();
+    for (int error = 0; error < faultFree.disk.changes(); error++) {
+      StoreWorld world = newWorld();
       world.disk.plan(FaultPlan.at(error, new Fault.Fail(error * 53 % 1500)));
-      live(world); // An error in preparing a segment ahead is survived.
-      checkWhatIsLeft(world, error);
+      // The workload may succeed, because a failure to preallocate a segment is not fatal.
+      runWorkload(world);
+      checkRecovery(world, error);
     }
   }
 
   @Test
-  void a_full_disk_at_every_size_loses_nothing_that_was_told_to_be_durable() {
+  void a_full_disk_of_any_capacity_loses_no_durable_write() {
     int full = 0;
     for (int capacity = 0; capacity < 100 << 10; capacity += 1021) {
-      StoreWorld world = unborn();
+      StoreWorld world = newWorld();
       world.disk.capacityBytes(capacity);
-      full += live(world) ? 0 : 1;
+      full += runWorkload(world) ? 0 : 1;
       world.disk.capacityBytes(Long.MAX_VALUE);
-      checkWhatIsLeft(world, capacity);
+      checkRecovery(world, capacity);
     }
     assertThat(full).isGreaterThan(20);
   }

@@ -24,9 +24,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store on simulated disks, next to a record of what was asked of it. Each group has its own
- * history; {@link #reopen} checks that what is found is a state the group was in, not older than
- * what was told to be durable.
+ * A test fixture that runs a store on simulated disks alongside an in-memory model. The model records the state of each group after every write. {@link #reopen} checks that the recovered state is one of those, and no older than the last write reported as durable.
  */
 final class StoreWorld {
   static final Membership MEMBERS = Membership.of(1, 2, 3);
@@ -40,10 +38,14 @@ final class StoreWorld {
               .freeBytesMin(0),
           2 << 10);
 
-  /** What a group looked like after a write. */
-  record Past(long write, HardState hardState, List<EntryBatch> log, SnapshotMark snapshot) {}
+  /**
+   * The expected state of a group after a write.
+   */
+  record ModelState(long write, HardState hardState, List<EntryBatch> log, SnapshotMark snapshot) {}
 
-  /** A group as the test knows it. */
+  /**
+   * A group's stores and the model of its expected state.
+   */
   static final class Group {
     final int number;
     SimDisk snapshotDisk = new SimDisk();
@@ -54,18 +56,22 @@ final class StoreWorld {
     List<EntryBatch> log = new ArrayList<>();
     SnapshotMark snapshot = BEGINNING;
 
-    /** States since the last opening, the first is what it found. */
-    List<Past> past = new ArrayList<>();
+    /**
+     * The states since the group was last opened, starting with the recovered one.
+     */
+    List<ModelState> past = new ArrayList<>();
 
-    /** How many of {@link #past} are older than what was told to be durable. */
+    /**
+     * The index in {@link #past} of the latest state that the store reported as durable.
+     */
     int durable;
 
     long boot;
-    int told;
+    int notifications;
 
     Group(int number) {
       this.number = number;
-      remember();
+      recordState();
     }
 
     GroupStore store() {
@@ -80,8 +86,8 @@ final class StoreWorld {
       return log.isEmpty() ? snapshot.index() : log.getLast().lastIndex();
     }
 
-    void remember() {
-      past.add(new Past(write, hardState, List.copyOf(log), snapshot));
+    void recordState() {
+      past.add(new ModelState(write, hardState, List.copyOf(log), snapshot));
     }
   }
 
@@ -119,19 +125,23 @@ final class StoreWorld {
 
   void openGroup(Group group) {
     group.snapshots = SnapshotStore.open(group.snapshotDisk, 64);
-    group.store = store().open(group.number, BEGINNING, group.snapshots, () -> group.told++);
+    group.store = store().open(group.number, BEGINNING, group.snapshots, () -> group.notifications++);
   }
 
-  /** What is found is what is known, and durable. */
+  /**
+   * Resets the model's history to the current state, which opening the group has made durable.
+   */
   private static void start(Group group) {
     group.boot = group.store().restored().boot();
     group.write = 0;
     group.past.clear();
-    group.remember();
+    group.recordState();
     group.durable = 0;
   }
 
-  /** Opens all that is new, or was closed in good order. */
+  /**
+   * Opens a new or cleanly closed store and all its groups, without checking their state.
+   */
   void open() {
     openStore();
     for (Group group : groups.values()) {
@@ -144,7 +154,7 @@ final class StoreWorld {
     Group group = group(number);
     group.hardState = new HardState(term, vote);
     group.write++;
-    group.remember();
+    group.recordState();
     group.store().hardState(group.write, group.hardState);
   }
 
@@ -164,7 +174,7 @@ final class StoreWorld {
     Group group = group(number);
     group.log.add(batch);
     group.write++;
-    group.remember();
+    group.recordState();
     group.store().append(group.write, batch);
   }
 
@@ -172,7 +182,7 @@ final class StoreWorld {
     Group group = group(number);
     group.log.removeIf(each -> each.firstIndex() >= firstIndex);
     group.write++;
-    group.remember();
+    group.recordState();
     group.store().truncate(group.write, firstIndex);
   }
 
@@ -215,17 +225,21 @@ final class StoreWorld {
     group.log.clear();
     group.snapshot = mark;
     group.write++;
-    group.remember(); // From here on: a snapshot that is there counts at the next start.
+    // Update the model first, because recovery uses a stored snapshot even if it was never
+    // installed.
+    group.recordState();
     writeSnapshot(group.snapshots(), mark, 100);
     group.store().installSnapshot(group.write, mark);
   }
 
-  /** Makes all that was written durable. */
+  /**
+   * Makes all writes durable.
+   */
   void sync() {
     groups.values().forEach(group -> group.store().flush());
     store().pump();
     store().pump();
-    groups.values().forEach(StoreWorld::hear);
+    groups.values().forEach(StoreWorld::updateDurable);
     store()
         .failure()
         .ifPresent(
@@ -237,8 +251,10 @@ final class StoreWorld {
     }
   }
 
-  /** Learns what is durable. */
-  static void hear(Group group) {
+  /**
+   * Updates the model with the writes that the store reports as durable.
+   */
+  static void updateDurable(Group group) {
     long write = group.store().persistedUpTo();
     while (group.durable + 1 < group.past.size()
         && group.past.get(group.durable + 1).write() <= write) {
@@ -246,22 +262,24 @@ final class StoreWorld {
     }
   }
 
-  /** A copy of what is known, on other disks, with nothing open. */
+  /**
+   * Returns an unopened copy of the model that uses the given disks.
+   */
   StoreWorld fork(SimDisk disk, UnaryOperator<SimDisk> snapshotDisk) {
     StoreWorld fork = new StoreWorld(config);
     fork.disk = disk;
     fork.seed = seed + 100;
     groups.forEach(
         (number, group) -> {
-          Group twin = new Group(number);
-          twin.snapshotDisk = snapshotDisk.apply(group.snapshotDisk);
-          twin.hardState = group.hardState;
-          twin.log = new ArrayList<>(group.log);
-          twin.snapshot = group.snapshot;
-          twin.past = new ArrayList<>(group.past);
-          twin.durable = group.durable;
-          twin.boot = group.boot;
-          fork.groups.put(number, twin);
+          Group forked = new Group(number);
+          forked.snapshotDisk = snapshotDisk.apply(group.snapshotDisk);
+          forked.hardState = group.hardState;
+          forked.log = new ArrayList<>(group.log);
+          forked.snapshot = group.snapshot;
+          forked.past = new ArrayList<>(group.past);
+          forked.durable = group.durable;
+          forked.boot = group.boot;
+          fork.groups.put(number, forked);
         });
     return fork;
   }
@@ -271,7 +289,9 @@ final class StoreWorld {
     store = null;
   }
 
-  /** Closes in good order, and opens again. */
+  /**
+   * Shuts down cleanly, simulates a power loss, and reopens the store.
+   */
   void restart() {
     sync();
     close();
@@ -282,30 +302,32 @@ final class StoreWorld {
     reopen();
   }
 
-  /** Opens after a crash; checks what is found, which becomes what is known. */
+  /**
+   * Reopens the store, checks the recovered state against the model, and continues the model from that state.
+   */
   void reopen() {
     openStore();
     for (Group group : groups.values()) {
-      List<Past> possible = List.copyOf(group.past.subList(group.durable, group.past.size()));
+      List<ModelState> possible = List.copyOf(group.past.subList(group.durable, group.past.size()));
       openGroup(group);
       check(group, possible);
     }
   }
 
-  private static void check(Group group, List<Past> possible) {
+  private static void check(Group group, List<ModelState> possible) {
     Restored found = group.store().restored();
     assertThat(found.boot()).as("boot of %d", group.number).isGreaterThan(group.boot);
     assertThat(found.inDoubt()).as("%d in doubt", group.number).isFalse();
     assertThat(group.store().hardStateInDoubt()).isFalse();
     List<EntryBatch> log = logOf(group);
     int at = 0;
-    while (at < possible.size() && !isLog(found, log, possible.get(at))) {
+    while (at < possible.size() && !matchesLog(found, log, possible.get(at))) {
       at++;
     }
     assertThat(at)
         .as("%d is in none of %s: %s %s", group.number, possible, found.snapshot(), log)
         .isLessThan(possible.size());
-    // The slot may be ahead of the log, which may be ahead of what was told.
+    // The slot may be ahead of the log, which may be ahead of the last write reported as durable.
     assertThat(possible.subList(at, possible.size()))
         .as("%d: hard states it may have", group.number)
         .anyMatch(
@@ -319,21 +341,25 @@ final class StoreWorld {
     start(group);
   }
 
-  private static boolean isLog(Restored found, List<EntryBatch> log, Past past) {
-    return log.equals(from(found, past.log)) && reaches(found, past);
+  private static boolean matchesLog(Restored found, List<EntryBatch> log, ModelState past) {
+    return log.equals(uncompacted(found, past.log)) && matchesLastIndex(found, past);
   }
 
-  /** Compaction may or may not have happened: what is left is compared. */
-  private static List<EntryBatch> from(Restored found, List<EntryBatch> log) {
+  /**
+   * Returns the batches after the recovered base index, since a compaction may or may not have survived the crash.
+   */
+  private static List<EntryBatch> uncompacted(Restored found, List<EntryBatch> log) {
     return log.stream().filter(each -> each.firstIndex() > found.log().baseIndex()).toList();
   }
 
-  private static boolean reaches(Restored found, Past past) {
+  private static boolean matchesLastIndex(Restored found, ModelState past) {
     long last = past.log.isEmpty() ? past.snapshot.index() : past.log.getLast().lastIndex();
     return found.log().lastIndex() == Math.max(last, found.snapshot().index());
   }
 
-  /** What a group's store gives, read from the disk, and compared with what it restored. */
+  /**
+   * Reads a group's log from its store, and checks that it matches the restored log index.
+   */
   static List<EntryBatch> logOf(Group group) {
     GroupStore store = group.store();
     List<EntryBatch> read = store.read(store.baseIndex() + 1, store.lastIndex());
@@ -355,7 +381,9 @@ final class StoreWorld {
     }
   }
 
-  /** Runs a step; returns false when the disk or the store said no. */
+  /**
+   * Runs a step, and returns false if it fails with a storage error.
+   */
   static boolean survives(Runnable step) {
     try {
       step.run();

@@ -7,37 +7,53 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/** A snapshot in memory, read from and written to. */
+/**
+ * An in-memory snapshot that can be the source or the sink of a transfer.
+ */
 public final class MemorySnapshot {
-  /** Something that happens before bytes are stored. */
-  public interface Before {
-    /** Bytes of this offset are about to be stored. */
+  /**
+   * A hook that lets a test block or fail a write.
+   */
+  public interface WriteHook {
+    /**
+     * Called before the bytes at {@code offset} are stored.
+     */
     void store(long offset) throws IOException;
   }
 
   private final byte[] stored;
   private volatile int size;
 
-  /** The offsets that were written at, in order. */
+  /**
+   * The offsets of the writes, in order.
+   */
   public final List<Long> offsets = new ArrayList<>();
 
-  /** Done once the source was closed. */
+  /**
+   * Released when the source is closed.
+   */
   public final CountDownLatch closed = new CountDownLatch(1);
 
-  /** Done once the sink was told that no more comes. */
+  /**
+   * Released when the sink is aborted.
+   */
   public final CountDownLatch aborted = new CountDownLatch(1);
 
-  /** Whether it was completed. */
+  /**
+   * Whether the sink was completed.
+   */
   public volatile boolean completed;
 
   /**
-   * @param capacity how many bytes it has room for
+   * Creates an empty snapshot that can hold {@code capacity} bytes.
    */
   public MemorySnapshot(int capacity) {
     stored = new byte[capacity];
   }
 
-  /** One that holds these bytes. */
+  /**
+   * Returns a snapshot with the given contents.
+   */
   public static MemorySnapshot of(byte[] bytes) {
     MemorySnapshot snapshot = new MemorySnapshot(bytes.length);
     System.arraycopy(bytes, 0, snapshot.stored, 0, bytes.length);
@@ -45,12 +61,16 @@ public final class MemorySnapshot {
     return snapshot;
   }
 
-  /** What it holds. */
+  /**
+   * Returns a copy of the contents.
+   */
   public byte[] bytes() {
     return Arrays.copyOf(stored, size);
   }
 
-  /** To be sent from. */
+  /**
+   * Returns a source from which a transport can send this snapshot.
+   */
   public SnapshotBytes source() {
     return new SnapshotBytes() {
       @Override
@@ -72,8 +92,10 @@ public final class MemorySnapshot {
     };
   }
 
-  /** To be received into; what is there already is resumed from. */
-  public SnapshotSink sink(Before before) {
+  /**
+   * Returns a sink that receives into this snapshot, resuming after the bytes already stored.
+   */
+  public SnapshotSink sink(WriteHook before) {
     return new SnapshotSink() {
       @Override
       public long resumeAt() {

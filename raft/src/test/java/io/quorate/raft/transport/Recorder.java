@@ -13,40 +13,62 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps what a transport hands over; what it has room for and answers is up to the test. */
+/**
+ * A receiver that records everything a transport delivers. Tests control which messages it accepts and how it responds to calls.
+ */
 public final class Recorder implements Receiver {
-  /** Longer than anything takes, so that a test that would hang fails instead. */
-  public static final int PATIENCE_SECONDS = 60;
+  /**
+   * A generous timeout that makes a hanging test fail.
+   */
+  public static final int TIMEOUT_SECONDS = 60;
 
-  /** A message that came. */
+  /**
+   * A received Raft message.
+   */
   public record Received(int group, long from, Message message) {}
 
-  /** A message about starts that came. */
+  /**
+   * A received message of the start handshake.
+   */
   public record Started(int group, long from, StartMessage message) {}
 
-  /** A loss that was told. */
+  /**
+   * A report that messages to a node were lost.
+   */
   public record Lost(int group, long node) {}
 
-  /** What came. */
+  /**
+   * The accepted messages, in order of arrival.
+   */
   public final BlockingQueue<Received> received = new LinkedBlockingQueue<>();
 
   /** The stamps of the messages for groups above 100, in order. */
   public final BlockingQueue<Long> stamps = new LinkedBlockingQueue<>();
 
-  /** What came about starts. */
+  /**
+   * The messages of the start handshake, in order of arrival.
+   */
   public final BlockingQueue<Started> starts = new LinkedBlockingQueue<>();
 
-  /** What was told to be lost. */
+  /**
+   * The reports made through {@link #unreachable}.
+   */
   public final BlockingQueue<Lost> lost = new LinkedBlockingQueue<>();
 
-  /** What there is room for. */
-  public volatile Predicate<Message> room = message -> true;
+  /**
+   * Decides whether a message is accepted. Returning false simulates a full queue.
+   */
+  public volatile Predicate<Message> accepts = message -> true;
 
-  /** What is answered. */
-  public volatile Function<ByteBuffer, CompletableFuture<ByteBuffer>> answers =
+  /**
+   * Produces the response to a call. By default it echoes the request.
+   */
+  public volatile Function<ByteBuffer, CompletableFuture<ByteBuffer>> responder =
       CompletableFuture::completedFuture;
 
-  /** Where snapshots go. */
+  /**
+   * Provides the sink for an incoming snapshot.
+   */
   public volatile Function<Message.InstallSnapshot, SnapshotSink> sinks =
       install -> {
         throw new IllegalStateException("no snapshot is expected");
@@ -54,7 +76,7 @@ public final class Recorder implements Receiver {
 
   @Override
   public boolean receive(int group, long from, Message message) {
-    return room.test(message) && received.add(new Received(group, from, message));
+    return accepts.test(message) && received.add(new Received(group, from, message));
   }
 
   @Override
@@ -81,26 +103,32 @@ public final class Recorder implements Receiver {
   }
 
   @Override
-  public CompletableFuture<ByteBuffer> answer(int group, long from, ByteBuffer question) {
-    return answers.apply(question);
+  public CompletableFuture<ByteBuffer> answer(int group, long from, ByteBuffer request) {
+    return responder.apply(request);
   }
 
-  /** The next message, once it came. */
+  /**
+   * Waits for the next message.
+   */
   public Received next() throws InterruptedException {
-    return some(received.poll(PATIENCE_SECONDS, TimeUnit.SECONDS), "message");
+    return requirePresent(received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS), "message");
   }
 
-  /** The next message about starts, once it came. */
+  /**
+   * Waits for the next message of the start handshake.
+   */
   public Started nextStart() throws InterruptedException {
-    return some(starts.poll(PATIENCE_SECONDS, TimeUnit.SECONDS), "message about starts");
+    return requirePresent(starts.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS), "message about starts");
   }
 
-  /** The next loss, once it was told. */
+  /**
+   * Waits for the next report of lost messages.
+   */
   public Lost nextLost() throws InterruptedException {
-    return some(lost.poll(PATIENCE_SECONDS, TimeUnit.SECONDS), "loss");
+    return requirePresent(lost.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS), "loss");
   }
 
-  private static <T> T some(@Nullable T value, String what) {
+  private static <T> T requirePresent(@Nullable T value, String what) {
     assertThat(value).as(what).isNotNull();
     if (value == null) {
       throw new AssertionError(what);

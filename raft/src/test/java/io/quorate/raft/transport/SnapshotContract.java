@@ -17,10 +17,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What every transport promises of snapshots, from node 1 to node 2. */
+/**
+ * The contract tests for snapshot transfer, which every transport must pass. Node 1 sends to node 2.
+ */
 @Timeout(300)
 public abstract class SnapshotContract {
-  /** Several chunks, and a part of one. */
+  /**
+   * The snapshot size: several full chunks and a partial one.
+   */
   private static final int BYTES = (5 << 20) + 123;
 
   private static final Message.InstallSnapshot INSTALL =
@@ -33,10 +37,14 @@ public abstract class SnapshotContract {
   private Transport one;
   private Transport two;
 
-  /** A transport for a node, not started; once it is, the others find it. */
+  /**
+   * Creates an unstarted transport for a node.
+   */
   protected abstract Transport create(long node) throws Exception;
 
-  /** A node was started. */
+  /**
+   * Called after a node has started, so that the subclass can give its address to the other nodes.
+   */
   protected abstract void started(long node, Transport transport);
 
   @BeforeEach
@@ -61,21 +69,21 @@ public abstract class SnapshotContract {
   private boolean sent(MemorySnapshot snapshot) throws Exception {
     boolean arrived =
         one.sendSnapshot(6, 2, INSTALL, snapshot.source())
-            .get(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS);
-    assertThat(snapshot.closed.await(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+            .get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    assertThat(snapshot.closed.await(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     return arrived;
   }
 
-  private static boolean done(CountDownLatch latch) throws InterruptedException {
-    return latch.await(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS);
+  private static boolean awaitLatch(CountDownLatch latch) throws InterruptedException {
+    return latch.await(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   @Test
-  void a_snapshot_arrives_whole() throws Exception {
+  void a_snapshot_arrives_intact() throws Exception {
     AtomicReference<Message.InstallSnapshot> install = new AtomicReference<>();
     second.sinks =
-        asked -> {
-          install.set(asked);
+        message -> {
+          install.set(message);
           return copy.sink(offset -> {});
         };
     assertThat(sent(original)).isTrue();
@@ -88,86 +96,86 @@ public abstract class SnapshotContract {
 
   @Test
   void an_empty_snapshot_arrives() throws Exception {
-    second.sinks = asked -> copy.sink(offset -> {});
+    second.sinks = message -> copy.sink(offset -> {});
     assertThat(sent(new MemorySnapshot(0))).isTrue();
     assertThat(copy.completed).isTrue();
     assertThat(copy.offsets).isEmpty();
   }
 
   @Test
-  void a_snapshot_that_was_cut_goes_on_from_where_it_was() throws Exception {
+  void an_interrupted_transfer_resumes_at_the_stored_offset() throws Exception {
     CountDownLatch half = new CountDownLatch(1);
     CountDownLatch gone = new CountDownLatch(1);
     second.sinks =
-        asked ->
+        message ->
             copy.sink(
                 offset -> {
                   if (offset >= BYTES / 2) {
                     half.countDown();
-                    held(gone);
+                    blockUntil(gone);
                     throw new IOException("the node is going down");
                   }
                 });
     CompletableFuture<Boolean> outcome = one.sendSnapshot(6, 2, INSTALL, original.source());
-    assertThat(done(half)).isTrue();
+    assertThat(awaitLatch(half)).isTrue();
     CompletableFuture<Void> closing = CompletableFuture.runAsync(two::close);
-    // A thread that waits for the disk does not hold up what is known of the connection.
+    // Unblock the sink, so that its write fails while the node is shutting down.
     gone.countDown();
-    assertThat(outcome.get(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS)).isFalse();
-    closing.get(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS);
-    assertThat(done(copy.aborted)).isTrue();
+    assertThat(outcome.get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isFalse();
+    closing.get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    assertThat(awaitLatch(copy.aborted)).isTrue();
     assertThat(copy.completed).isFalse();
-    long there = copy.bytes().length;
-    assertThat(there).isPositive();
+    long storedBytes = copy.bytes().length;
+    assertThat(storedBytes).isPositive();
 
     two = start(2, second);
     copy.offsets.clear();
-    second.sinks = asked -> copy.sink(offset -> {});
+    second.sinks = message -> copy.sink(offset -> {});
     assertThat(sent(original)).isTrue();
-    assertThat(copy.offsets).startsWith(there);
+    assertThat(copy.offsets).startsWith(storedBytes);
     assertThat(copy.completed).isTrue();
     assertThat(copy.bytes()).isEqualTo(original.bytes());
   }
 
-  private static void held(CountDownLatch until) {
+  private static void blockUntil(CountDownLatch until) {
     try {
-      assertThat(done(until)).isTrue();
+      assertThat(awaitLatch(until)).isTrue();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
   @Test
-  void all_of_it_there_already_is_only_completed() throws Exception {
+  void a_fully_stored_snapshot_is_completed_without_resending_it() throws Exception {
     MemorySnapshot whole = MemorySnapshot.of(original.bytes());
-    second.sinks = asked -> whole.sink(offset -> {});
+    second.sinks = message -> whole.sink(offset -> {});
     assertThat(sent(original)).isTrue();
     assertThat(whole.completed).isTrue();
     assertThat(whole.offsets).isEmpty();
   }
 
   @Test
-  void what_cannot_be_stored_has_not_arrived() throws Exception {
+  void a_transfer_fails_if_the_receiver_cannot_store_it() throws Exception {
     second.sinks =
-        asked ->
+        message ->
             copy.sink(
                 offset -> {
                   throw new IOException("no space");
                 });
     assertThat(sent(original)).isFalse();
-    assertThat(done(copy.aborted)).isTrue();
+    assertThat(awaitLatch(copy.aborted)).isTrue();
     second.sinks =
-        asked -> {
+        message -> {
           throw new IllegalStateException("no such group");
         };
     assertThat(sent(MemorySnapshot.of(original.bytes()))).isFalse();
   }
 
   @Test
-  void what_fails_its_check_at_the_end_has_not_arrived() throws Exception {
+  void a_transfer_fails_if_the_final_verification_fails() throws Exception {
     SnapshotSink sink = copy.sink(offset -> {});
     second.sinks =
-        asked ->
+        message ->
             new SnapshotSink() {
               @Override
               public long resumeAt() throws IOException {
@@ -190,12 +198,12 @@ public abstract class SnapshotContract {
               }
             };
     assertThat(sent(original)).isFalse();
-    assertThat(done(copy.aborted)).isTrue();
+    assertThat(awaitLatch(copy.aborted)).isTrue();
   }
 
   @Test
-  void a_source_that_ends_early_has_not_arrived() throws Exception {
-    second.sinks = asked -> copy.sink(offset -> {});
+  void a_transfer_fails_if_the_source_ends_early() throws Exception {
+    second.sinks = message -> copy.sink(offset -> {});
     SnapshotBytes source = original.source();
     CompletableFuture<Boolean> outcome =
         one.sendSnapshot(
@@ -218,36 +226,36 @@ public abstract class SnapshotContract {
                 source.close();
               }
             });
-    assertThat(outcome.get(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS)).isFalse();
-    assertThat(done(original.closed)).isTrue();
+    assertThat(outcome.get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isFalse();
+    assertThat(awaitLatch(original.closed)).isTrue();
     assertThat(copy.completed).isFalse();
   }
 
   @Test
-  void a_snapshot_to_a_node_that_is_away_has_not_arrived() throws Exception {
+  void a_transfer_to_an_unavailable_node_fails() throws Exception {
     two.close();
     assertThat(sent(original)).isFalse();
     MemorySnapshot other = MemorySnapshot.of(new byte[10]);
     assertThat(one.sendSnapshot(0, 77, INSTALL, other.source()).get()).isFalse();
-    assertThat(done(other.closed)).isTrue();
+    assertThat(awaitLatch(other.closed)).isTrue();
   }
 
   @Test
-  void one_at_a_time_is_sent_for_a_group() throws Exception {
+  void only_one_transfer_per_group_runs_at_a_time() throws Exception {
     CountDownLatch begun = new CountDownLatch(1);
-    CountDownLatch goOn = new CountDownLatch(1);
+    CountDownLatch proceed = new CountDownLatch(1);
     second.sinks =
-        asked ->
+        message ->
             copy.sink(
                 offset -> {
                   begun.countDown();
-                  held(goOn);
+                  blockUntil(proceed);
                 });
     CompletableFuture<Boolean> outcome = one.sendSnapshot(6, 2, INSTALL, original.source());
-    assertThat(done(begun)).isTrue();
+    assertThat(awaitLatch(begun)).isTrue();
     assertThat(sent(MemorySnapshot.of(new byte[10]))).isFalse();
-    goOn.countDown();
-    assertThat(outcome.get(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+    proceed.countDown();
+    assertThat(outcome.get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(sent(original)).as("once it is over").isTrue();
   }
 }

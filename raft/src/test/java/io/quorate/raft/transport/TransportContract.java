@@ -34,13 +34,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What every transport promises, between nodes 1 and 2; each has the other as its peer. */
+/**
+ * The contract tests for messages and calls, which every transport must pass. They run between nodes 1 and 2.
+ */
 @Timeout(300)
 public abstract class TransportContract {
-  /** How many bytes of entries may wait for a node. */
+  /**
+   * The limit of the entries queue for each peer, in bytes.
+   */
   protected static final int QUEUE_BYTES = 4 << 20;
 
-  /** What may be under way beyond that: buffers of sockets, of streams, and a frame or two. */
+  /**
+   * An allowance for bytes in flight outside that queue: socket buffers, stream buffers and a few frames.
+   */
   private static final int SLACK_BYTES = 24 << 20;
 
   /** May include threads of other tests, which have the same names as those of this one. */
@@ -51,10 +57,14 @@ public abstract class TransportContract {
   private Transport one;
   private Transport two;
 
-  /** A transport for a node, not started; once it is, the others find it. */
+  /**
+   * Creates an unstarted transport for a node.
+   */
   protected abstract Transport create(long node) throws Exception;
 
-  /** A node was started. */
+  /**
+   * Called after a node has started, so that the subclass can give its address to the other nodes.
+   */
   protected abstract void started(long node, Transport transport);
 
   @BeforeEach
@@ -87,8 +97,10 @@ public abstract class TransportContract {
     return new Message.Heartbeat(1, round, 0);
   }
 
-  /** Sends until something arrives: how a leader finds a node that came back. */
-  private Received reached() throws InterruptedException {
+  /**
+   * Sends heartbeats until one arrives, as a leader does to reach a restarted node.
+   */
+  private Received awaitConnected() throws InterruptedException {
     await("a heartbeat")
         .until(
             () -> {
@@ -99,7 +111,7 @@ public abstract class TransportContract {
   }
 
   @Test
-  void messages_about_starts_arrive_as_they_were() throws Exception {
+  void start_handshake_messages_arrive_unchanged() throws Exception {
     StartMessage started = new StartMessage.Started(3, 1L << 40, 5, 6, true, 8);
     StartMessage known = new StartMessage.StartKnown(3, 1L << 41, 7, true);
     assertThat(one.sendStart(4, 2, started)).isTrue();
@@ -109,7 +121,7 @@ public abstract class TransportContract {
   }
 
   @Test
-  void every_kind_of_message_arrives_as_it_was() throws Exception {
+  void every_type_of_message_arrives_unchanged() throws Exception {
     SeededRandom random = new SeededRandom(1);
     List<Message> sent = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
@@ -117,14 +129,14 @@ public abstract class TransportContract {
       sent.add(message);
       one.send(i % 7, 2, message);
     }
-    List<Message> came = new ArrayList<>();
+    List<Message> delivered = new ArrayList<>();
     for (int i = 0; i < sent.size(); i++) {
       Received received = second.next();
       assertThat(received.from()).isEqualTo(1);
-      came.add(received.message());
+      delivered.add(received.message());
     }
     for (Traffic traffic : Traffic.values()) {
-      assertThat(came.stream().filter(m -> Traffic.of(m) == traffic))
+      assertThat(delivered.stream().filter(m -> Traffic.of(m) == traffic))
           .as("in order: " + traffic)
           .containsExactlyElementsOf(sent.stream().filter(m -> Traffic.of(m) == traffic).toList());
     }
@@ -152,7 +164,7 @@ public abstract class TransportContract {
   }
 
   @Test
-  void losses_to_a_node_that_is_away_are_told_once_for_each_group() throws Exception {
+  void an_unavailable_node_is_reported_unreachable_once_per_group() throws Exception {
     two.close();
     for (int i = 1; i <= 100; i++) {
       one.send(3, 2, append(i, 100));
@@ -167,20 +179,20 @@ public abstract class TransportContract {
   }
 
   @Test
-  void a_message_to_nobody_is_told() throws Exception {
+  void an_unknown_node_is_reported_unreachable() throws Exception {
     one.send(0, 77, heartbeat(1));
     assertThat(first.nextLost()).isEqualTo(new Lost(0, 77));
   }
 
   @Test
-  void a_node_that_was_started_again_is_reached_again_and_lost_again() throws Exception {
-    reached();
+  void a_restarted_node_is_reconnected_and_its_next_outage_is_reported() throws Exception {
+    awaitConnected();
     two.close();
     one.send(0, 2, heartbeat(1));
     assertThat(first.nextLost()).isEqualTo(new Lost(0, 2));
     second = new Recorder();
     two = start(2, second);
-    assertThat(reached().from()).isEqualTo(1);
+    assertThat(awaitConnected().from()).isEqualTo(1);
     first.lost.clear();
     two.close();
     one.send(0, 2, heartbeat(2));
@@ -188,9 +200,9 @@ public abstract class TransportContract {
   }
 
   @Test
-  void what_there_is_no_room_for_waits_and_loses_nothing() throws Exception {
+  void messages_rejected_by_a_full_receiver_are_retried_without_loss() throws Exception {
     AtomicInteger offers = new AtomicInteger();
-    second.room = message -> offers.incrementAndGet() % 100 != 0;
+    second.accepts = message -> offers.incrementAndGet() % 100 != 0;
     for (int i = 1; i <= 1_000; i++) {
       one.send(0, 2, append(i, 100));
     }
@@ -201,8 +213,8 @@ public abstract class TransportContract {
   }
 
   @Test
-  void heartbeats_pass_entries_that_there_is_no_room_for() throws Exception {
-    second.room = message -> message instanceof Message.Heartbeat;
+  void heartbeats_overtake_entries_that_are_blocked_by_backpressure() throws Exception {
+    second.accepts = message -> message instanceof Message.Heartbeat;
     for (int i = 1; i <= 100; i++) {
       one.send(0, 2, append(i, 100_000));
     }
@@ -210,22 +222,23 @@ public abstract class TransportContract {
       one.send(0, 2, heartbeat(i));
       assertThat(second.next().message()).isEqualTo(heartbeat(i));
     }
-    second.room = message -> true;
+    second.accepts = message -> true;
     assertThat(second.next().message()).isEqualTo(append(1, 100_000));
   }
 
   @Test
-  void what_waits_for_a_node_that_does_not_read_is_bounded() throws Exception {
-    second.room = message -> false;
+  void the_queue_for_a_stalled_receiver_is_bounded() throws Exception {
+    second.accepts = message -> false;
     int bytes = 64 << 10;
     int count = 2 * (QUEUE_BYTES + SLACK_BYTES) / bytes;
     for (int i = 1; i <= count; i++) {
       one.send(9, 2, append(i, bytes));
     }
     assertThat(first.nextLost()).isEqualTo(new Lost(9, 2));
-    second.room = message -> true;
+    second.accepts = message -> true;
     long arrived = 0;
-    // The last one sent may be lost, what is sent now is not: there is room once all has arrived.
+    // Use an acknowledgement as an end marker. It is dropped while the queue is full, so resend it
+    // until it arrives.
     for (Message last = null; !(last instanceof Message.AppendAck); arrived++) {
       one.send(9, 2, new Message.AppendAck(1, 1, 1, 1));
       last = second.next().message();
@@ -234,46 +247,46 @@ public abstract class TransportContract {
   }
 
   @Test
-  void a_question_is_answered() throws Exception {
-    second.answers =
-        question ->
+  void a_call_returns_the_response() throws Exception {
+    second.responder =
+        request ->
             CompletableFuture.supplyAsync(
-                () -> ByteBuffer.wrap(("re: " + UTF_8.decode(question)).getBytes(UTF_8)));
+                () -> ByteBuffer.wrap(("re: " + UTF_8.decode(request)).getBytes(UTF_8)));
     for (int i = 0; i < 100; i++) {
-      ByteBuffer question = ByteBuffer.wrap(("question " + i).getBytes(UTF_8));
-      assertThat(UTF_8.decode(one.call(3, 2, question).get()).toString())
+      ByteBuffer request = ByteBuffer.wrap(("question " + i).getBytes(UTF_8));
+      assertThat(UTF_8.decode(one.call(3, 2, request).get()).toString())
           .isEqualTo("re: question " + i);
-      assertThat(question.remaining()).as("left alone").isPositive();
+      assertThat(request.remaining()).as("left alone").isPositive();
     }
   }
 
   @Test
-  void a_question_is_answered_within_the_trace_it_is_asked_in() throws Exception {
-    SpanContext asking =
+  void a_call_propagates_the_trace_context() throws Exception {
+    SpanContext callerSpan =
         SpanContext.create(
             "0123456789abcdef0123456789abcdef",
             "0123456789abcdef",
             TraceFlags.getSampled(),
             TraceState.getDefault());
-    second.answers =
-        question ->
+    second.responder =
+        request ->
             CompletableFuture.completedFuture(
                 UTF_8.encode(Span.current().getSpanContext().getSpanId()));
-    ByteBuffer question = ByteBuffer.allocate(8);
+    ByteBuffer request = ByteBuffer.allocate(8);
     ByteBuffer within =
         Context.root()
-            .with(Span.wrap(asking))
-            .wrapSupplier(() -> one.call(3, 2, question))
+            .with(Span.wrap(callerSpan))
+            .wrapSupplier(() -> one.call(3, 2, request))
             .get()
             .get();
     assertThat(UTF_8.decode(within).toString()).isEqualTo("0123456789abcdef");
-    assertThat(UTF_8.decode(one.call(3, 2, question).get()).toString())
+    assertThat(UTF_8.decode(one.call(3, 2, request).get()).toString())
         .as("asked in no trace")
         .isEqualTo("0000000000000000");
   }
 
   @Test
-  void a_question_to_a_node_that_is_away_is_certainly_not_delivered() {
+  void a_call_to_an_unavailable_node_fails_as_not_delivered() {
     two.close();
     for (int i = 0; i < 10; i++) {
       assertThat(failure(one.call(0, 2, ByteBuffer.allocate(8))).mayHaveBeenDelivered()).isFalse();
@@ -282,48 +295,48 @@ public abstract class TransportContract {
   }
 
   @Test
-  void a_question_whose_node_dies_before_it_answers_may_have_been_delivered() throws Exception {
-    CompletableFuture<Void> asked = new CompletableFuture<>();
-    second.answers =
-        question -> {
-          asked.complete(null);
+  void a_call_fails_as_possibly_delivered_if_the_peer_stops_before_responding() throws Exception {
+    CompletableFuture<Void> requestReceived = new CompletableFuture<>();
+    second.responder =
+        request -> {
+          requestReceived.complete(null);
           return new CompletableFuture<>();
         };
-    CompletableFuture<ByteBuffer> answer = one.call(0, 2, ByteBuffer.allocate(8));
-    asked.get(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS);
+    CompletableFuture<ByteBuffer> response = one.call(0, 2, ByteBuffer.allocate(8));
+    requestReceived.get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     two.close();
-    assertThat(failure(answer).mayHaveBeenDelivered()).isTrue();
+    assertThat(failure(response).mayHaveBeenDelivered()).isTrue();
   }
 
   @Test
-  void a_question_that_its_node_fails_at_may_have_been_delivered() {
-    second.answers = question -> CompletableFuture.failedFuture(new IllegalStateException("no"));
+  void a_call_fails_as_possibly_delivered_if_the_handler_fails() {
+    second.responder = request -> CompletableFuture.failedFuture(new IllegalStateException("no"));
     assertThat(failure(one.call(0, 2, ByteBuffer.allocate(8))).mayHaveBeenDelivered()).isTrue();
-    second.answers =
-        question -> {
+    second.responder =
+        request -> {
           throw new IllegalStateException("no");
         };
     assertThat(failure(one.call(0, 2, ByteBuffer.allocate(8))).mayHaveBeenDelivered()).isTrue();
   }
 
   @Test
-  void questions_fail_when_their_own_node_is_closed() throws Exception {
-    CompletableFuture<Void> asked = new CompletableFuture<>();
-    second.answers =
-        question -> {
-          asked.complete(null);
+  void calls_fail_when_the_calling_transport_is_closed() throws Exception {
+    CompletableFuture<Void> requestReceived = new CompletableFuture<>();
+    second.responder =
+        request -> {
+          requestReceived.complete(null);
           return new CompletableFuture<>();
         };
-    CompletableFuture<ByteBuffer> answer = one.call(0, 2, ByteBuffer.allocate(8));
-    asked.get(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS);
+    CompletableFuture<ByteBuffer> response = one.call(0, 2, ByteBuffer.allocate(8));
+    requestReceived.get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     one.close();
-    assertThat(failure(answer).mayHaveBeenDelivered()).isTrue();
+    assertThat(failure(response).mayHaveBeenDelivered()).isTrue();
     assertThat(failure(one.call(0, 2, ByteBuffer.allocate(8))).mayHaveBeenDelivered()).isFalse();
   }
 
-  static TransportException failure(CompletableFuture<ByteBuffer> answer) {
+  static TransportException failure(CompletableFuture<ByteBuffer> response) {
     try {
-      ByteBuffer given = answer.get(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS);
+      ByteBuffer given = response.get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS);
       throw new AssertionError("answered: " + given);
     } catch (ExecutionException e) {
       assertThat(e.getCause()).isInstanceOf(TransportException.class);
@@ -334,7 +347,7 @@ public abstract class TransportContract {
   }
 
   @Test
-  void what_a_caller_gets_wrong_is_refused() throws Exception {
+  void invalid_arguments_and_calls_in_the_wrong_state_are_rejected() throws Exception {
     assertThatIllegalArgumentException().isThrownBy(() -> one.send(-1, 2, heartbeat(1)));
     assertThatIllegalArgumentException().isThrownBy(() -> one.send(65_536, 2, heartbeat(1)));
     assertThatIllegalStateException().isThrownBy(() -> one.start(first));
@@ -346,8 +359,8 @@ public abstract class TransportContract {
   }
 
   @Test
-  void no_thread_is_left_once_it_is_closed() throws Exception {
-    reached();
+  void close_terminates_all_threads() throws Exception {
+    awaitConnected();
     one.call(0, 2, ByteBuffer.allocate(8)).get();
     assertThat(ownThreads()).isNotEmpty().allMatch(Thread::isDaemon);
     one.close();
@@ -365,8 +378,8 @@ public abstract class TransportContract {
   }
 
   @Test
-  void nothing_is_handed_over_once_it_is_closed() throws Exception {
-    reached();
+  void no_message_is_delivered_after_close() throws Exception {
+    awaitConnected();
     CompletableFuture<Void> stop = new CompletableFuture<>();
     CompletableFuture<Void> sending =
         CompletableFuture.runAsync(
@@ -386,7 +399,7 @@ public abstract class TransportContract {
 
   @Test
   void each_message_arrives_with_its_own_stamp() throws Exception {
-    reached();
+    awaitConnected();
     List<Long> stamps = List.of(7L, 7L, 0L, -3L, 7L);
     stamps.forEach(stamp -> one.send(101, 2, heartbeat(1), stamp));
     await().untilAsserted(() -> assertThat(second.stamps).containsExactlyElementsOf(stamps));

@@ -37,7 +37,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The replicated state alone: what each command does, and that all nodes come to the same. */
+/**
+ * Tests the state machine without a Raft group: the effect of each command, and determinism across snapshots.
+ */
 final class TransactionTableTest {
   private static final Instant T0 = Instant.parse("2026-03-01T12:00:00Z");
   private static final Duration LEASE = Duration.ofSeconds(10);
@@ -52,16 +54,16 @@ final class TransactionTableTest {
     return ReplyCodec.decode(to.apply(++index, ByteBuffer.wrap(CommandCodec.encode(command))));
   }
 
-  private Outcome tell(TableCommand command) {
+  private Outcome execute(TableCommand command) {
     return reply(table, command).outcome();
   }
 
   private Outcome acquire(String owner) {
-    return tell(new TableCommand.Acquire(now, owner, LEASE, LIMITS));
+    return execute(new TableCommand.Acquire(now, owner, LEASE, LIMITS));
   }
 
   private Outcome append(long epoch, LogRecord... records) {
-    return tell(new TableCommand.Append(now, epoch, List.of(records)));
+    return execute(new TableCommand.Append(now, epoch, List.of(records)));
   }
 
   private static byte[] bytes(StateMachine machine) throws IOException {
@@ -79,7 +81,7 @@ final class TransactionTableTest {
   }
 
   @Test
-  void an_epoch_is_compared_where_an_append_is_applied() {
+  void an_append_is_fenced_unless_its_epoch_is_current_when_it_is_applied() {
     assertThat(append(0, begin(tx("a")))).isEqualTo(new Fenced(0));
     assertThat(acquire("ann")).isEqualTo(new Acquired(1));
     assertThat(append(1, begin(tx("a")))).isEqualTo(new Done());
@@ -90,7 +92,7 @@ final class TransactionTableTest {
   }
 
   @Test
-  void the_sequence_decides_and_says_what_would_fit() {
+  void a_sequence_conflict_reports_the_expected_sequence_number() {
     acquire("ann");
     assertThat(append(1, step(tx("a"), 1))).isEqualTo(new Conflict(0));
     assertThat(append(1, begin(tx("a")), step(tx("a"), 1))).isEqualTo(new Done());
@@ -100,7 +102,7 @@ final class TransactionTableTest {
   }
 
   @Test
-  void a_held_lock_is_named_in_the_order_of_names_whatever_set_it_came_in() {
+  void a_lock_conflict_reports_the_first_held_lock_in_name_order() {
     acquire("ann");
     append(1, locking(begin(tx("a")), "x", "c", "b", "y"));
     assertThat(append(1, locking(begin(tx("b")), "y", "x", "c", "a")))
@@ -110,7 +112,7 @@ final class TransactionTableTest {
   }
 
   @Test
-  void a_lease_ends_by_the_latest_time_told_and_fences_nobody_by_itself() {
+  void a_lease_expires_by_the_highest_timestamp_and_expiry_alone_does_not_fence() {
     acquire("ann");
     now = T0.plus(LEASE).minusNanos(1);
     assertThat(acquire("bob")).isEqualTo(new Held("ann", Duration.ofNanos(1)));
@@ -118,16 +120,16 @@ final class TransactionTableTest {
     assertThat(acquire("bob")).as("a clock behind").isEqualTo(new Held("ann", Duration.ofNanos(1)));
     now = T0.plus(LEASE.multipliedBy(5));
     assertThat(append(1, begin(tx("late")))).isEqualTo(new Done());
-    assertThat(tell(new TableCommand.Renew(now, 1))).isEqualTo(new Done());
+    assertThat(execute(new TableCommand.Renew(now, 1))).isEqualTo(new Done());
     assertThat(acquire("bob")).isEqualTo(new Held("ann", LEASE));
-    assertThat(tell(new TableCommand.Release(now, 1))).isEqualTo(new Done());
+    assertThat(execute(new TableCommand.Release(now, 1))).isEqualTo(new Done());
     assertThat(acquire("bob")).isEqualTo(new Acquired(2));
-    assertThat(tell(new TableCommand.Release(now, 1))).isEqualTo(new Fenced(2));
+    assertThat(execute(new TableCommand.Release(now, 1))).isEqualTo(new Fenced(2));
     assertThat(acquire("cid")).isInstanceOf(Held.class);
   }
 
   @Test
-  void time_is_the_latest_told_and_dates_what_a_slower_clock_writes() {
+  void records_from_a_slower_clock_get_the_highest_timestamp_so_far() {
     acquire("ann");
     Instant ahead = T0.plusSeconds(5);
     assertThat(reply(table, new TableCommand.Tick(ahead)).latest()).isEqualTo(ahead);
@@ -136,50 +138,50 @@ final class TransactionTableTest {
   }
 
   @Test
-  void times_and_durations_at_the_end_of_the_scale_stop_no_node() {
+  void extreme_times_and_durations_do_not_overflow() {
     assertThat(
-            tell(
+            execute(
                 new TableCommand.Acquire(
                     Instant.MAX, "ann", Duration.ofSeconds(Long.MAX_VALUE), LIMITS)))
         .isEqualTo(new Acquired(1));
     assertThat(append(1, begin(tx("a")), end(tx("a"), 1))).isEqualTo(new Done());
-    assertThat(tell(new TableCommand.Renew(Instant.MIN, 1))).isEqualTo(new Done());
+    assertThat(execute(new TableCommand.Renew(Instant.MIN, 1))).isEqualTo(new Done());
   }
 
   @Test
-  void limits_come_with_the_epoch_and_open_transactions_go_on_beyond_them() {
+  void limits_are_set_with_the_epoch_and_reject_only_new_transactions() {
     acquire("ann");
     byte[] large = new byte[64 << 10];
     append(1, io.quorate.testkit.log.TestRecords.body(begin(tx("large")), large));
     assertThat(append(1, begin(tx("b")))).isInstanceOf(Full.class);
     assertThat(append(1, step(tx("large"), 1))).isEqualTo(new Done());
     TableLimits more = new TableLimits(1 << 20, LIMITS.retention(), LIMITS.retainedBytesMax());
-    tell(new TableCommand.Acquire(now, "ann", LEASE, more));
+    execute(new TableCommand.Acquire(now, "ann", LEASE, more));
     assertThat(append(2, begin(tx("b")))).isEqualTo(new Done());
   }
 
   @Test
-  void ended_transactions_are_forgotten_after_their_time_a_bounded_number_at_once() {
+  void ended_transactions_are_purged_in_bounded_batches_after_the_retention_period() {
     acquire("ann");
-    int count = TableState.FORGET_MAX + 1;
-    tell(new TableCommand.Acquire(now, "ann", LEASE, TableLimits.defaults()));
+    int count = TableState.PURGE_MAX + 1;
+    execute(new TableCommand.Acquire(now, "ann", LEASE, TableLimits.defaults()));
     for (int i = 0; i < count; i++) {
       append(2, begin(tx("t" + i)), end(tx("t" + i), 1));
     }
     now = T0.plus(TableLimits.defaults().retention()).minusNanos(1);
-    tell(new TableCommand.Tick(now));
+    execute(new TableCommand.Tick(now));
     assertThat(table.stats().value().transactions()).isEqualTo(count);
     now = now.plusNanos(1);
-    tell(new TableCommand.Tick(now));
+    execute(new TableCommand.Tick(now));
     assertThat(table.stats().value().transactions()).isEqualTo(1);
-    tell(new TableCommand.Tick(now));
+    execute(new TableCommand.Tick(now));
     assertThat(table.stats().value()).isEqualTo(new TableStats(0, 0, 0));
     assertThat(append(2, begin(tx("t0")))).isEqualTo(new Done());
   }
 
   @Test
-  void beyond_the_room_for_ended_ones_the_longest_ended_is_forgotten_first() {
-    tell(new TableCommand.Acquire(now, "ann", LEASE, new TableLimits(1 << 20, LEASE, 1_500)));
+  void the_oldest_ended_transaction_is_purged_when_the_size_limit_is_exceeded() {
+    execute(new TableCommand.Acquire(now, "ann", LEASE, new TableLimits(1 << 20, LEASE, 1_500)));
     append(1, begin(tx("z")), end(tx("z"), 1));
     now = now.plusNanos(1);
     append(1, begin(tx("a")), end(tx("a"), 1));
@@ -191,7 +193,7 @@ final class TransactionTableTest {
   }
 
   @Test
-  void bytes_that_are_no_command_change_nothing_and_are_answered_so() throws IOException {
+  void a_malformed_command_is_rejected_without_changing_the_state() throws IOException {
     acquire("ann");
     append(1, begin(tx("a")));
     byte[] before = bytes(table);
@@ -200,25 +202,25 @@ final class TransactionTableTest {
             new TableCommand.Append(
                 now.plusSeconds(9), 1, List.of(locking(step(tx("a"), 1), "x"))));
     for (int length = 0; length < good.length - "STEP-1".length() - 4; length++) {
-      assertSenseless(Arrays.copyOf(good, length));
+      assertUndecodable(Arrays.copyOf(good, length));
     }
-    assertSenseless(Arrays.copyOf(good, good.length + 1));
+    assertUndecodable(Arrays.copyOf(good, good.length + 1));
     byte[] newer = good.clone();
     newer[0] = 2;
-    assertSenseless(newer);
+    assertUndecodable(newer);
     byte[] unknown = good.clone();
     unknown[1] = 6;
-    assertSenseless(unknown);
+    assertUndecodable(unknown);
     assertThat(bytes(table)).isEqualTo(before);
   }
 
-  private void assertSenseless(byte[] command) {
+  private void assertUndecodable(byte[] command) {
     assertThat(ReplyCodec.decode(table.apply(++index, ByteBuffer.wrap(command))).outcome())
         .isEqualTo(new Senseless());
   }
 
   @Test
-  void a_snapshot_is_of_its_moment_and_is_refused_when_it_is_damaged() throws IOException {
+  void a_snapshot_is_a_point_in_time_view_and_is_rejected_if_corrupt() throws IOException {
     acquire("ann");
     append(1, locking(due(begin(tx("a")), T0), "x"), step(tx("a"), 1));
     byte[] state = bytes(table);
@@ -247,34 +249,34 @@ final class TransactionTableTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void a_node_that_was_restored_again_and_again_answers_as_one_that_never_was(long seed)
+  void a_repeatedly_restored_table_responds_like_one_that_was_never_restored(long seed)
       throws IOException {
     Random random = new Random(seed);
-    TransactionTable always = new TransactionTable();
-    TransactionTable often = new TransactionTable();
+    TransactionTable neverRestored = new TransactionTable();
+    TransactionTable oftenRestored = new TransactionTable();
     long epoch = 0;
     for (int i = 0; i < 3_000; i++) {
-      TableCommand command = command(random, always, epoch);
-      TableReply reply = reply(always, command);
-      assertThat(reply(often, command)).as("seed %d command %d", seed, i).isEqualTo(reply);
+      TableCommand command = command(random, neverRestored, epoch);
+      TableReply reply = reply(neverRestored, command);
+      assertThat(reply(oftenRestored, command)).as("seed %d command %d", seed, i).isEqualTo(reply);
       if (reply.outcome() instanceof Acquired next) {
         epoch = next.epoch();
       }
       if (random.nextInt(50) == 0) {
-        often = restored(bytes(often));
+        oftenRestored = restored(bytes(oftenRestored));
       }
       if (random.nextInt(20) == 0) {
-        assertThat(often.due(epoch, now, 7)).isEqualTo(always.due(epoch, now, 7));
-        assertThat(often.list(Set.of(TxHead.Status.values()), null, 9))
-            .isEqualTo(always.list(Set.of(TxHead.Status.values()), null, 9));
-        assertThat(often.stats()).isEqualTo(always.stats());
+        assertThat(oftenRestored.due(epoch, now, 7)).isEqualTo(neverRestored.due(epoch, now, 7));
+        assertThat(oftenRestored.list(Set.of(TxHead.Status.values()), null, 9))
+            .isEqualTo(neverRestored.list(Set.of(TxHead.Status.values()), null, 9));
+        assertThat(oftenRestored.stats()).isEqualTo(neverRestored.stats());
       }
     }
-    assertThat(bytes(often)).as("seed %d", seed).isEqualTo(bytes(always));
+    assertThat(bytes(oftenRestored)).as("seed %d", seed).isEqualTo(bytes(neverRestored));
   }
 
   private TableCommand command(Random random, TransactionTable table, long epoch) {
-    // Many share a time, so that ties are many.
+    // Advance the time only occasionally, so that many commands have equal timestamps.
     if (random.nextInt(8) == 0) {
       now = now.plusSeconds(random.nextInt(20));
     }

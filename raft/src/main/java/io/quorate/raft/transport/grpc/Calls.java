@@ -28,113 +28,117 @@ import org.jspecify.annotations.Nullable;
  */
 final class Calls {
   private final PeerContext context;
-  private final PeerStream lane;
+  private final PeerStream stream;
   private final long bytesMax;
 
-  /** The size of the requests that are not answered yet. */
+  /**
+   * The total size of the requests that are awaiting a response.
+   */
   private final AtomicLong bytes = new AtomicLong();
 
-  Calls(PeerContext context, PeerStream lane, long bytesMax) {
+  Calls(PeerContext context, PeerStream stream, long bytesMax) {
     this.context = context;
-    this.lane = lane;
+    this.stream = stream;
     this.bytesMax = bytesMax;
   }
 
-  CompletableFuture<ByteBuffer> call(int group, ByteBuffer question, long stamp) {
-    int size = Short.BYTES + question.remaining();
-    CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
+  CompletableFuture<ByteBuffer> call(int group, ByteBuffer payload, long stamp) {
+    int size = Short.BYTES + payload.remaining();
+    CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
     if (size > context.config().messageBytesMax()) {
       return failed(
-          answer,
+          response,
           "the request has %d bytes, which is too large: send a smaller request".formatted(size));
     }
     if (bytes.addAndGet(size) > bytesMax) {
       bytes.addAndGet(-size);
       return failed(
-          answer, "%d bytes of requests are awaiting responses: retry later".formatted(bytesMax));
+          response, "%d bytes of requests are awaiting responses: retry later".formatted(bytesMax));
     }
-    // Release the bytes before the answer is visible, so that its caller can send the next request
-    // at once.
-    CompletableFuture<ByteBuffer> given =
-        answer.whenComplete((done, failure) -> bytes.addAndGet(-size));
+    // Release the bytes before the caller sees the response, so that it can send the next request
+    // immediately.
+    CompletableFuture<ByteBuffer> result =
+        response.whenComplete((done, failure) -> bytes.addAndGet(-size));
     ByteBuffer head = ByteBuffer.allocate(Short.BYTES).putShort((short) group).flip();
-    Outgoing request = Outgoing.of(head, question.slice());
-    Metadata headers = context.handshake().introduce(context.node());
+    Outgoing request = Outgoing.of(head, payload.slice());
+    Metadata headers = context.handshake().requestHeaders(context.node());
     headers.put(Wire.STAMP, ByteBuffer.allocate(Long.BYTES).putLong(stamp).array());
     TraceMetadata.put(Context.current(), headers);
     try {
-      context.loop().execute(() -> begin(request, headers, answer));
+      context.loop().execute(() -> begin(request, headers, response));
     } catch (RejectedExecutionException closed) {
-      fail(answer, false, "this transport is closed", null);
+      fail(response, false, "this transport is closed", null);
     }
-    return given;
+    return result;
   }
 
-  private CompletableFuture<ByteBuffer> failed(CompletableFuture<ByteBuffer> answer, String why) {
-    fail(answer, false, why, null);
-    return answer;
+  private CompletableFuture<ByteBuffer> failed(CompletableFuture<ByteBuffer> response, String reason) {
+    fail(response, false, reason, null);
+    return response;
   }
 
   private void fail(
-      CompletableFuture<ByteBuffer> answer,
+      CompletableFuture<ByteBuffer> response,
       boolean mayBeDelivered,
-      String why,
+      String reason,
       @Nullable Throwable cause) {
     String text =
         "node %s at %s: %s"
-            .formatted(Long.toUnsignedString(context.node()), context.address(), why);
-    answer.completeExceptionally(new TransportException(mayBeDelivered, text, cause));
+            .formatted(Long.toUnsignedString(context.node()), context.address(), reason);
+    response.completeExceptionally(new TransportException(mayBeDelivered, text, cause));
   }
 
-  /** On the loop. */
-  private void begin(Outgoing request, Metadata headers, CompletableFuture<ByteBuffer> answer) {
-    ManagedChannel channel = lane.connection();
+  /**
+   * Starts the gRPC call. Runs on the event loop.
+   */
+  private void begin(Outgoing request, Metadata headers, CompletableFuture<ByteBuffer> response) {
+    ManagedChannel channel = stream.connection();
     if (channel == null) {
-      PeerRefusal refusal = lane.refusal();
-      String why = refusal == null ? "it was not reached: retry later" : refusal.words();
-      fail(answer, false, why, null);
+      PeerRefusal refusal = stream.refusal();
+      String reason = refusal == null ? "it was not reached: retry later" : refusal.description();
+      fail(response, false, reason, null);
       return;
     }
     AtomicBoolean sent = new AtomicBoolean();
     CallOptions options =
         CallOptions.DEFAULT
             .withDeadlineAfter(context.config().callTimeout().toNanos(), NANOSECONDS)
-            .withStreamTracerFactory(new Tracing(sent));
+            .withStreamTracerFactory(new SendTracer(sent));
     ClientCall<InputStream, ByteBuffer> call = channel.newCall(Wire.CALL, options);
-    call.start(new Listener(answer, sent), headers);
+    call.start(new Listener(response, sent), headers);
     call.request(1);
     call.sendMessage(request);
     call.halfClose();
   }
 
   private final class Listener extends ClientCall.Listener<ByteBuffer> {
-    private final CompletableFuture<ByteBuffer> answer;
+    private final CompletableFuture<ByteBuffer> response;
     private final AtomicBoolean sent;
     private @Nullable ByteBuffer message;
 
-    Listener(CompletableFuture<ByteBuffer> answer, AtomicBoolean sent) {
-      this.answer = answer;
+    Listener(CompletableFuture<ByteBuffer> response, AtomicBoolean sent) {
+      this.response = response;
       this.sent = sent;
     }
 
     @Override
-    public void onMessage(ByteBuffer given) {
-      message = given;
+    public void onMessage(ByteBuffer result) {
+      message = result;
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      ByteBuffer given = message;
+      ByteBuffer result = message;
       PeerRefusal refusal = Handshake.refusal(trailers);
-      if (status.isOk() && given != null) {
-        answer.complete(given);
+      if (status.isOk() && result != null) {
+        response.complete(result);
       } else if (refusal != null) {
-        fail(answer, false, refusal.words(), null);
+        fail(response, false, refusal.description(), null);
       } else if (!sent.get()) {
-        fail(answer, false, "it was not reached: " + described(status), status.getCause());
+        fail(response, false, "it was not reached: " + described(status), status.getCause());
       } else {
         fail(
-            answer,
+            response,
             true,
             "no response; it may have processed the request: " + described(status),
             status.getCause());
@@ -149,11 +153,13 @@ final class Calls {
     }
   }
 
-  /** Notes whether gRPC had a connection to begin the stream on. */
-  static final class Tracing extends ClientStreamTracer.Factory {
+  /**
+   * Records whether gRPC created the stream on a connection. If it did not, the request was certainly not sent.
+   */
+  static final class SendTracer extends ClientStreamTracer.Factory {
     private final AtomicBoolean sent;
 
-    Tracing(AtomicBoolean sent) {
+    SendTracer(AtomicBoolean sent) {
       this.sent = sent;
     }
 

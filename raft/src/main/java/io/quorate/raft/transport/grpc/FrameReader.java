@@ -10,9 +10,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of a frame that {@link FrameWriter} wrote, one after the other. The commands of
- * batches are slices of the frame, so keeping one keeps the whole frame in memory. Used by one
- * thread at a time.
+ * Iterates over the messages in a frame written by {@link FrameWriter}. The commands of batches are slices of the frame, so retaining one keeps the whole frame in memory. Used by one thread at a time.
  */
 final class FrameReader {
   private static final int MESSAGE_BYTES_MIN = Short.BYTES + MessageCodec.BYTES_MIN;
@@ -39,14 +37,12 @@ final class FrameReader {
     bytes = frame;
   }
 
-  /** Whether there is another message. */
   boolean hasNext() {
     return bytes.hasRemaining();
   }
 
   /**
-   * The next message; null if it is one about starts, which {@link #start} returns.
-   *
+   * Decodes the next message. Returns null if it is a {@link StartMessage}, which is then available from {@link #start}.
    * @throws CodecException if there is no valid message
    */
   @Nullable Message next() {
@@ -68,7 +64,9 @@ final class FrameReader {
     return message;
   }
 
-  /** The last message, if it is one about starts. */
+  /**
+   * Returns the last decoded message if it is a {@link StartMessage}, and null otherwise.
+   */
   @Nullable StartMessage start() {
     return start;
   }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Many messages of all groups as one gRPC message, all numbers big-endian:
+ * Batches Raft messages of any number of groups into a frame, which is sent as one gRPC message. All numbers are big-endian:
  *
  * <pre>
  *   offset  bytes
@@ -30,14 +30,16 @@ import java.util.zip.CRC32C;
  * frame.
  *
  * <p>Reused for each frame of a stream, because gRPC copies the bytes during the call. Small fields
- * are encoded into one array that is reused; the commands of batches are not copied before. Not
+ * are encoded into one array that is reused; the commands of batches are not copied until gRPC drains the frame. Not
  * thread-safe.
  */
 final class FrameWriter extends InputStream implements Drainable, KnownLength {
   /** The size of the header of each message. */
   static final int MESSAGE_HEAD_BYTES = 6;
 
-  /** The size of the largest message about starts in a frame, in bytes. */
+  /**
+   * An upper bound on the size of a start handshake message in a frame, in bytes.
+   */
   static final int START_BYTES_MAX = 64;
 
   static final int STAMP_BYTES = Integer.BYTES + Long.BYTES;
@@ -51,8 +53,10 @@ final class FrameWriter extends InputStream implements Drainable, KnownLength {
   private final CRC32C crc = new CRC32C();
   private final List<ByteBuffer> parts = new ArrayList<>();
 
-  /** How many bytes of {@code small} are before the part of the same position. */
-  private int[] smallBefore = new int[16];
+  /**
+   * For each element of {@code parts}, the offset in {@code small} at which it is inserted.
+   */
+  private int[] partOffsets = new int[16];
 
   private ByteBuffer small = ByteBuffer.allocate(SMALL_BYTES);
   private int partsBytes;
@@ -84,14 +88,14 @@ final class FrameWriter extends InputStream implements Drainable, KnownLength {
    * @param bytes its size by {@link #bytesOf}
    */
   void add(int group, Message message, int bytes) {
-    room(MESSAGE_HEAD_BYTES + MessageCodec.smallBytes(message));
+    ensureCapacity(MESSAGE_HEAD_BYTES + MessageCodec.smallBytes(message));
     small.putInt(bytes - Integer.BYTES).putShort((short) group);
     MessageCodec.encode(message, small, this::part);
   }
 
   /** Adds a small message that is encoded already. */
   void add(int group, ByteBuffer message) {
-    room(MESSAGE_HEAD_BYTES + message.remaining());
+    ensureCapacity(MESSAGE_HEAD_BYTES + message.remaining());
     small.putInt(Short.BYTES + message.remaining()).putShort((short) group).put(message);
   }
 
@@ -104,21 +108,21 @@ final class FrameWriter extends InputStream implements Drainable, KnownLength {
       return 0;
     }
     stamp = next;
-    room(STAMP_BYTES);
+    ensureCapacity(STAMP_BYTES);
     small.putInt(0).putLong(next);
     return STAMP_BYTES;
   }
 
   private void part(ByteBuffer part) {
-    if (parts.size() == smallBefore.length) {
-      smallBefore = Arrays.copyOf(smallBefore, smallBefore.length * 2);
+    if (parts.size() == partOffsets.length) {
+      partOffsets = Arrays.copyOf(partOffsets, partOffsets.length * 2);
     }
-    smallBefore[parts.size()] = small.position();
+    partOffsets[parts.size()] = small.position();
     parts.add(part);
     partsBytes += part.remaining();
   }
 
-  private void room(int bytes) {
+  private void ensureCapacity(int bytes) {
     if (small.remaining() < bytes) {
       int needed = small.position() + bytes;
       ByteBuffer larger = ByteBuffer.allocate(Math.max(needed, small.capacity() * 2));
@@ -137,9 +141,9 @@ final class FrameWriter extends InputStream implements Drainable, KnownLength {
     crc.reset();
     int from = FRAME_HEAD_BYTES;
     for (int i = 0; i < parts.size(); i++) {
-      crc.update(small.array(), from, smallBefore[i] - from);
+      crc.update(small.array(), from, partOffsets[i] - from);
       crc.update(parts.get(i).duplicate());
-      from = smallBefore[i];
+      from = partOffsets[i];
     }
     crc.update(small.array(), from, small.position() - from);
     small.putInt(0, (int) crc.getValue());
@@ -151,21 +155,25 @@ final class FrameWriter extends InputStream implements Drainable, KnownLength {
     int drained = available();
     int from = 0;
     for (int i = 0; i < parts.size(); i++) {
-      target.write(small.array(), from, smallBefore[i] - from);
+      target.write(small.array(), from, partOffsets[i] - from);
       Outgoing.write(parts.get(i), target);
-      from = smallBefore[i];
+      from = partOffsets[i];
     }
     target.write(small.array(), from, small.position() - from);
     return drained;
   }
 
-  /** Never asked for: gRPC drains. */
+  /**
+   * Not supported, because gRPC uses {@link #drainTo} instead.
+   */
   @Override
   public int read(byte[] target, int offset, int length) {
     throw new UnsupportedOperationException("a frame is drained");
   }
 
-  /** Never asked for: gRPC drains. */
+  /**
+   * Not supported, because gRPC uses {@link #drainTo} instead.
+   */
   @Override
   public int read() {
     throw new UnsupportedOperationException("a frame is drained");

@@ -54,19 +54,18 @@ public final class GrpcTransport implements Transport {
   private static final int GROUP_MAX = 0xFFFF;
 
   /**
-   * The most unknown nodes for which a lost message is reported only once; for others each loss is
-   * reported.
+   * The maximum number of unconfigured destinations that are remembered in order to report each as unreachable only once. Beyond this limit, every dropped message is reported.
    */
-  private static final int STRANGERS_MAX = 1024;
+  private static final int UNKNOWN_PEERS_MAX = 1024;
 
-  private record Stranger(int group, long node) {}
+  private record UnknownPeer(int group, long node) {}
 
   private GrpcTransportConfig config;
   private volatile Handshake handshake;
   private final TokenBucket snapshotRate;
   private final Net net;
   private final ConcurrentMap<Long, Peer> peers = new ConcurrentHashMap<>();
-  private final Set<Stranger> strangers = ConcurrentHashMap.newKeySet();
+  private final Set<UnknownPeer> unknownPeers = ConcurrentHashMap.newKeySet();
 
   /** Guards changes of the peers, the start and the close. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -232,7 +231,7 @@ public final class GrpcTransport implements Transport {
   }
 
   /**
-   * Lets a function change the addresses that were configured, now and whenever those are replaced.
+   * Sets a function that overrides the configured peer addresses. It is applied now and whenever they are replaced.
    */
   void overlay(UnaryOperator<Map<Long, PeerAddress>> function) {
     lock.lock();
@@ -265,7 +264,7 @@ public final class GrpcTransport implements Transport {
                 id ->
                     new Peer(
                         new PeerContext(config, net, handshake, to, id, address, net.loop()))));
-    strangers.clear();
+    unknownPeers.clear();
   }
 
   /**
@@ -282,13 +281,13 @@ public final class GrpcTransport implements Transport {
   public void send(int group, long to, Message message, long stamp) {
     requireNonNull(message, "message");
     requireGroup(group);
-    Receiver own = started();
+    Receiver current = requireStarted();
     Peer peer = peers.get(to);
     if (peer != null) {
       peer.send(group, message, stamp);
     } else if (!closed
-        && (strangers.size() >= STRANGERS_MAX || strangers.add(new Stranger(group, to)))) {
-      net.loop().execute(() -> own.unreachable(group, to));
+        && (unknownPeers.size() >= UNKNOWN_PEERS_MAX || unknownPeers.add(new UnknownPeer(group, to)))) {
+      net.loop().execute(() -> current.unreachable(group, to));
     }
   }
 
@@ -300,7 +299,7 @@ public final class GrpcTransport implements Transport {
   @Override
   public boolean sendStart(int group, long to, StartMessage message, long stamp) {
     requireGroup(group);
-    started();
+    requireStarted();
     Peer peer = peers.get(to);
     if (peer != null) {
       peer.sendStart(group, message, stamp);
@@ -308,12 +307,12 @@ public final class GrpcTransport implements Transport {
     return true;
   }
 
-  private Receiver started() {
-    Receiver own = receiver;
-    if (own == null) {
+  private Receiver requireStarted() {
+    Receiver current = receiver;
+    if (current == null) {
       throw new IllegalStateException("transport: not started (expected: started)");
     }
-    return own;
+    return current;
   }
 
   private static void requireGroup(int group) {
@@ -332,7 +331,7 @@ public final class GrpcTransport implements Transport {
       int group, long to, Message.InstallSnapshot install, SnapshotBytes snapshot) {
     requireNonNull(install, "install");
     requireGroup(group);
-    started();
+    requireStarted();
     Peer peer = closed ? null : peers.get(to);
     if (peer != null) {
       return peer.upload(
@@ -356,7 +355,7 @@ public final class GrpcTransport implements Transport {
   public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question, long stamp) {
     requireNonNull(question, "question");
     requireGroup(group);
-    started();
+    requireStarted();
     Peer peer = closed ? null : peers.get(to);
     return peer != null
         ? peer.call(group, question, stamp)

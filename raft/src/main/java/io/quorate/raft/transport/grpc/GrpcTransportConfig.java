@@ -82,7 +82,9 @@ public record GrpcTransportConfig(
    */
   public static final int WINDOW_BYTES = 1 << 20;
 
-  /** The overhead of a chunk, a request or an answer, in bytes. */
+  /**
+   * The framing overhead allowed for a chunk, a request or a response, in bytes.
+   */
   static final int OVERHEAD_BYTES = 64;
 
   private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9._-]{1,64}");
@@ -152,7 +154,9 @@ public record GrpcTransportConfig(
         false);
   }
 
-  /** The same for messages of at least {@code bytes}. */
+  /**
+   * Returns a copy whose message and queue size limits are at least {@code bytes}.
+   */
   GrpcTransportConfig admitting(int bytes) {
     return new GrpcTransportConfig(
         cluster,
@@ -189,10 +193,10 @@ public record GrpcTransportConfig(
     return Map.copyOf(others);
   }
 
-  private static void requireWithin(String field, long value, long least, long most) {
-    if (value < least || value > most) {
+  private static void requireWithin(String field, long value, long min, long max) {
+    if (value < min || value > max) {
       throw new IllegalArgumentException(
-          "%s: %d (expected: %d..%d)".formatted(field, value, least, most));
+          "%s: %d (expected: %d..%d)".formatted(field, value, min, max));
     }
   }
 

@@ -11,13 +11,10 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handshake of nodes. The headers of each call and stream name the cluster, the sender, the
- * receiver and the versions of the wire format that the sender supports. The headers of the answer
- * name the highest version that both support. Immutable.
- *
- * @param lineage see {@link Lineage}; empty for a cluster that was never restored
+ * Identifies peers and negotiates the version of the wire format. The request headers of each call and stream carry the cluster, the sender, the receiver and the versions that the sender supports. The response headers carry the highest version that both nodes support. Immutable.
+ * @param lineage see {@link Lineage}; empty for a cluster that was never restored from a backup
  * @param versionMin the lowest version that this node supports
- * @param versionMax the highest
+ * @param versionMax the highest version that this node supports
  * @param authenticated whether clients are authenticated by certificates
  */
 record Handshake(
@@ -38,8 +35,7 @@ record Handshake(
   }
 
   /**
-   * The cluster's name with its lineage. No name contains the separator, so releases that have no
-   * lineages refuse a restored node too.
+   * Returns the cluster name followed by its lineage, if any. A plain cluster name cannot contain the separator, so even releases that do not support lineages reject a restored node.
    */
   String qualifiedCluster() {
     return lineage.isEmpty() ? cluster : cluster + "+" + lineage;
@@ -49,7 +45,7 @@ record Handshake(
   record Accepted(long from, int version) {}
 
   /** The headers with which this node calls another one. */
-  Metadata introduce(long to) {
+  Metadata requestHeaders(long to) {
     Metadata headers = new Metadata();
     headers.put(Wire.CLUSTER, qualifiedCluster());
     headers.put(Wire.FROM, Long.toUnsignedString(node));
@@ -59,8 +55,8 @@ record Handshake(
   }
 
   /** The version that the other node has chosen; 0 if this node does not support it. */
-  int chosen(Metadata answer) {
-    String version = answer.get(Wire.VERSION);
+  int chosen(Metadata responseHeaders) {
+    String version = responseHeaders.get(Wire.VERSION);
     if (version == null || !version.matches("\\d{1,6}")) {
       return 0;
     }
@@ -76,35 +72,37 @@ record Handshake(
   @Nullable Accepted accept(ServerCall<?, ?> call, Metadata headers) {
     Object decision = decide(call, headers);
     if (decision instanceof Accepted accepted) {
-      Metadata answer = new Metadata();
-      answer.put(Wire.VERSION, Integer.toString(accepted.version));
-      call.sendHeaders(answer);
+      Metadata responseHeaders = new Metadata();
+      responseHeaders.put(Wire.VERSION, Integer.toString(accepted.version));
+      call.sendHeaders(responseHeaders);
       return accepted;
     }
     PeerRefusal refusal = (PeerRefusal) decision;
     Metadata trailers = new Metadata();
     trailers.put(Wire.REFUSAL, refusal.name());
-    call.close(Status.FAILED_PRECONDITION.withDescription(refusal.words()), trailers);
+    call.close(Status.FAILED_PRECONDITION.withDescription(refusal.description()), trailers);
     return null;
   }
 
-  /** An {@link Accepted} or a {@link PeerRefusal}. */
+  /**
+   * Validates the request headers, and returns either an {@link Accepted} or a {@link PeerRefusal}.
+   */
   private Object decide(ServerCall<?, ?> call, Metadata headers) {
-    String theirs = headers.get(Wire.CLUSTER);
+    String clientCluster = headers.get(Wire.CLUSTER);
     long from = node(headers.get(Wire.FROM));
     long to = node(headers.get(Wire.TO));
     String versions = headers.get(Wire.VERSION);
     Matcher range = VERSIONS.matcher(versions == null ? "" : versions);
-    if (theirs == null || from == 0 || to == 0 || !range.matches()) {
+    if (clientCluster == null || from == 0 || to == 0 || !range.matches()) {
       return PeerRefusal.MALFORMED;
     }
-    if (!theirs.equals(qualifiedCluster())) {
+    if (!clientCluster.equals(qualifiedCluster())) {
       return PeerRefusal.OTHER_CLUSTER;
     }
     if (to != node) {
       return PeerRefusal.OTHER_NODE;
     }
-    if (from == node || (authenticated && !named(call, GrpcTls.nameOf(cluster, from)))) {
+    if (from == node || (authenticated && !hasCertificateName(call, GrpcTls.nameOf(cluster, from)))) {
       return PeerRefusal.CERTIFICATE;
     }
     int version = Math.min(versionMax, Integer.parseInt(range.group(2)));
@@ -113,7 +111,7 @@ record Handshake(
         : new Accepted(from, version);
   }
 
-  static boolean named(ServerCall<?, ?> call, String name) {
+  static boolean hasCertificateName(ServerCall<?, ?> call, String name) {
     SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     try {
       return session != null && NodeTrust.names(session.getPeerCertificates()[0], name);

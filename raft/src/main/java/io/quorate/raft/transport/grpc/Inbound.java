@@ -25,22 +25,22 @@ final class Inbound {
     this.receiver = receiver;
   }
 
-  private interface Begin {
+  private interface CallHandler {
     ServerCall.Listener<ByteBuffer> begin(
         ServerCall<ByteBuffer, InputStream> call, Metadata headers, long from);
   }
 
   ServerServiceDefinition service() {
     return ServerServiceDefinition.builder(Wire.SERVICE)
-        .addMethod(Wire.received(Wire.CONTROL), introduced(this::stream))
-        .addMethod(Wire.received(Wire.ENTRIES), introduced(this::stream))
-        .addMethod(Wire.received(Wire.CALL), introduced(this::call))
-        .addMethod(Wire.received(Wire.SNAPSHOT), introduced(this::snapshot))
+        .addMethod(Wire.received(Wire.CONTROL), withHandshake(this::stream))
+        .addMethod(Wire.received(Wire.ENTRIES), withHandshake(this::stream))
+        .addMethod(Wire.received(Wire.CALL), withHandshake(this::call))
+        .addMethod(Wire.received(Wire.SNAPSHOT), withHandshake(this::snapshot))
         .addMethod(Wire.received(Wire.ALIVE), (call, headers) -> alive(call))
         .build();
   }
 
-  private ServerCallHandler<ByteBuffer, InputStream> introduced(Begin begin) {
+  private ServerCallHandler<ByteBuffer, InputStream> withHandshake(CallHandler begin) {
     return (call, headers) -> {
       Handshake.Accepted accepted = handshake.accept(call, headers);
       return accepted == null

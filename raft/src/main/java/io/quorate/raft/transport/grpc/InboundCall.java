@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One call from another node: passes the request to the receiver and sends its answer. */
+/**
+ * Handles one call from another node: passes the request to the receiver and sends the response.
+ */
 final class InboundCall extends ServerCall.Listener<ByteBuffer> {
   private static final Logger log = LoggerFactory.getLogger(InboundCall.class);
 
@@ -21,8 +23,8 @@ final class InboundCall extends ServerCall.Listener<ByteBuffer> {
   private final long stamp;
   private final Context trace;
   private final Receiver receiver;
-  private final int answerBytesMax;
-  private @Nullable ByteBuffer question;
+  private final int responseBytesMax;
+  private @Nullable ByteBuffer request;
 
   /**
    * @param trace the trace context of the request
@@ -33,13 +35,13 @@ final class InboundCall extends ServerCall.Listener<ByteBuffer> {
       long stamp,
       Context trace,
       Receiver receiver,
-      int answerBytesMax) {
+      int responseBytesMax) {
     this.call = call;
     this.from = from;
     this.stamp = stamp;
     this.trace = trace;
     this.receiver = receiver;
-    this.answerBytesMax = answerBytesMax;
+    this.responseBytesMax = responseBytesMax;
   }
 
   /** Starts to read the request. */
@@ -50,12 +52,12 @@ final class InboundCall extends ServerCall.Listener<ByteBuffer> {
 
   @Override
   public void onMessage(ByteBuffer bytes) {
-    question = bytes;
+    request = bytes;
   }
 
   @Override
   public void onHalfClose() {
-    ByteBuffer bytes = question;
+    ByteBuffer bytes = request;
     if (bytes == null || bytes.remaining() < Short.BYTES) {
       call.close(Status.INVALID_ARGUMENT.withDescription("no request"), new Metadata());
       return;
@@ -67,16 +69,17 @@ final class InboundCall extends ServerCall.Listener<ByteBuffer> {
     } catch (RuntimeException e) {
       answer = CompletableFuture.failedFuture(e);
     }
-    // From here on only the thread that completes the answer uses the call.
-    var unused = answer.whenComplete(this::answered);
+    // ServerCall is not thread-safe. From here on, only the thread that completes the future uses
+    // it.
+    var unused = answer.whenComplete(this::respond);
   }
 
-  private void answered(@Nullable ByteBuffer answer, @Nullable Throwable failure) {
+  private void respond(@Nullable ByteBuffer answer, @Nullable Throwable failure) {
     if (answer == null) {
       log.warn("answer.failed from={}", Long.toUnsignedString(from), failure);
       call.close(
           Status.UNKNOWN.withDescription("the receiver returned no response"), new Metadata());
-    } else if (answer.remaining() > answerBytesMax) {
+    } else if (answer.remaining() > responseBytesMax) {
       call.close(
           Status.RESOURCE_EXHAUSTED.withDescription(
               "the response has %d bytes".formatted(answer.remaining())),

@@ -18,15 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One stream of messages from another node.
- *
- * <p><b>Backpressure.</b> The next frame is requested only when the receiver has accepted the whole
- * current one. A message for which there was no room is offered again after {@value
- * #PAUSE_MILLIS_MIN} ms, with pauses that double up to {@value #PAUSE_MILLIS_MAX} ms; the messages
- * after it wait. So a full receiver first fills the flow-control window of the stream and then the
- * sender's queue, where messages are dropped and reported.
- *
- * <p>Frames come one at a time, each seen by one thread at a time.
+ * Delivers one stream of messages from another node to the receiver.
+ * 
+ * <p><b>Backpressure.</b> The next frame is requested only when the receiver has accepted the whole current one. If the receiver's queue is full, the message is retried with exponential backoff from {@value #PAUSE_MILLIS_MIN} ms to {@value #PAUSE_MILLIS_MAX} ms, and later messages wait behind it. A slow receiver therefore first fills the flow-control window of the stream and then the sender's queue, where messages are dropped and reported.
+ * 
+ * <p>Frames are processed one at a time, and by one thread at a time.
  */
 final class InboundStream extends ServerCall.Listener<ByteBuffer> {
   static final int PAUSE_MILLIS_MIN = 1;
@@ -41,7 +37,9 @@ final class InboundStream extends ServerCall.Listener<ByteBuffer> {
 
   private @Nullable FrameReader frame;
 
-  /** The message for which there was no room. */
+  /**
+   * The message that is waiting for a retry because the receiver's queue was full.
+   */
   private @Nullable Message held;
 
   private int pauseMillis = PAUSE_MILLIS_MIN;
@@ -67,7 +65,7 @@ final class InboundStream extends ServerCall.Listener<ByteBuffer> {
       frame = new FrameReader(bytes);
       receiver.receiveTogether(this::offer);
     } catch (CodecException damaged) {
-      refuse(Status.DATA_LOSS.withDescription(damaged.getMessage()));
+      closeWithError(Status.DATA_LOSS.withDescription(damaged.getMessage()));
     }
   }
 
@@ -94,14 +92,14 @@ final class InboundStream extends ServerCall.Listener<ByteBuffer> {
         pauseMillis = PAUSE_MILLIS_MIN;
       }
     } catch (CodecException damaged) {
-      refuse(Status.DATA_LOSS.withDescription(damaged.getMessage()));
+      closeWithError(Status.DATA_LOSS.withDescription(damaged.getMessage()));
       return;
     } catch (RejectedExecutionException closing) {
-      refuse(Status.UNAVAILABLE.withDescription("closing"));
+      closeWithError(Status.UNAVAILABLE.withDescription("closing"));
       return;
     } catch (RuntimeException e) {
       log.error("receiver.failed from={}", Long.toUnsignedString(from), e);
-      refuse(Status.INTERNAL.withDescription("the receiver failed"));
+      closeWithError(Status.INTERNAL.withDescription("the receiver failed"));
       return;
     }
     frame = null; // An idle stream must not keep the frame in memory.
@@ -110,7 +108,7 @@ final class InboundStream extends ServerCall.Listener<ByteBuffer> {
     }
   }
 
-  private void refuse(Status status) {
+  private void closeWithError(Status status) {
     if (!ended) {
       ended = true;
       log.warn("stream.ended from={} status={}", Long.toUnsignedString(from), status);

@@ -12,68 +12,65 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 
 /**
- * Detects dead connections by probes.
- *
- * <p>If packets are lost, TCP retransmits them with pauses that double: after a network partition
- * of 15 s a connection can stay silent for another 10 s, while a new connection works at once. So a
- * connection in use is probed, with one probe at a time. Any answer counts, including an error from
- * a release that does not know the probe.
- *
- * <p>Used on the event loop of its connection only.
+ * Detects dead connections by sending probes.
+ * 
+ * <p>TCP retransmits lost packets with exponential backoff. After a network partition of 15 s, a connection can therefore stay silent for another 10 s, while a new connection would work immediately. To detect this, a connection in use is probed, with one probe in flight at a time. Any response proves that it is alive, including an error from a release that does not implement the probe.
+ * 
+ * <p>Used only on the event loop of its connection.
  */
 final class KeepAlive {
   private final GrpcTransportConfig config;
   private final Executor loop;
-  private final Runnable dead;
+  private final Runnable onDead;
 
   /** The shortest time between two probes. */
-  private final long pauseNanos;
+  private final long intervalNanos;
 
   private long notBeforeNanos;
-  private boolean asking;
+  private boolean probeInFlight;
 
   /**
-   * Creates a detector; {@link #feel} starts the probes.
+   * Creates a detector; {@link #probeIfDue} starts the probes.
    *
    * @param loop the event loop
-   * @param dead called on the loop when a probe was not answered within {@link
+   * @param onDead called on the loop when a probe was not answered within {@link
    *     GrpcTransportConfig#connectTimeout}
    */
-  KeepAlive(GrpcTransportConfig config, Executor loop, Runnable dead) {
+  KeepAlive(GrpcTransportConfig config, Executor loop, Runnable onDead) {
     this.config = config;
     this.loop = loop;
-    this.dead = dead;
-    pauseNanos = config.connectTimeout().toNanos() / 2;
+    this.onDead = onDead;
+    intervalNanos = config.connectTimeout().toNanos() / 2;
     notBeforeNanos = config.ticker().nanos();
   }
 
   /** Called when something was sent on a connection: sends a probe if one is due. */
-  void feel(ManagedChannel connection) {
+  void probeIfDue(ManagedChannel connection) {
     long now = config.ticker().nanos();
-    if (asking || now - notBeforeNanos < 0) {
+    if (probeInFlight || now - notBeforeNanos < 0) {
       return;
     }
-    asking = true;
-    notBeforeNanos = now + pauseNanos;
-    CallOptions inTime =
+    probeInFlight = true;
+    notBeforeNanos = now + intervalNanos;
+    CallOptions options =
         CallOptions.DEFAULT.withDeadlineAfter(config.connectTimeout().toNanos(), NANOSECONDS);
-    ClientCall<InputStream, ByteBuffer> question = connection.newCall(Wire.ALIVE, inTime);
-    question.start(
+    ClientCall<InputStream, ByteBuffer> probe = connection.newCall(Wire.ALIVE, options);
+    probe.start(
         new ClientCall.Listener<>() {
           @Override
           public void onClose(Status status, Metadata trailers) {
-            loop.execute(() -> answered(status));
+            loop.execute(() -> onProbeClosed(status));
           }
         },
         new Metadata());
-    question.request(1);
-    question.halfClose();
+    probe.request(1);
+    probe.halfClose();
   }
 
-  private void answered(Status status) {
-    asking = false;
+  private void onProbeClosed(Status status) {
+    probeInFlight = false;
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-      dead.run();
+      onDead.run();
     }
   }
 }

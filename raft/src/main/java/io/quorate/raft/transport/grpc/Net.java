@@ -41,7 +41,9 @@ final class Net {
   private static final int METADATA_BYTES_MAX = 8 << 10;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** gRPC's own detector follows the JVM's settings, which are meant for the web. */
+  /**
+   * Connects directly. gRPC's default detector follows the JVM's proxy settings, which are meant for web traffic, not for traffic within a cluster.
+   */
   static final ProxyDetector NO_PROXY = target -> null;
 
   private volatile ProxyDetector proxies = NO_PROXY;
@@ -50,10 +52,12 @@ final class Net {
   private final @Nullable TlsContexts tls;
   private final Sockets sockets;
 
-  /** Made when it is needed: a transport that was never started keeps nothing open. */
+  /**
+   * Created lazily, so that a transport that was never started holds no resources.
+   */
   private volatile @Nullable EventLoopGroup loops;
 
-  private final ReentrantLock making = new ReentrantLock();
+  private final ReentrantLock loopsLock = new ReentrantLock();
   private final ThreadPoolExecutor disk;
 
   /** One executor for the DNS lookups of each host, so that a slow name delays no other peer. */
@@ -83,12 +87,14 @@ final class Net {
     proxies = detector;
   }
 
-  /** Serves these besides the transport's own, in place of those before. */
+  /**
+   * Replaces the additional gRPC services that are served on the transport's port.
+   */
   void serve(List<ServerServiceDefinition> more) {
     services = more;
   }
 
-  private final class MoreServices extends HandlerRegistry {
+  private final class AdditionalServices extends HandlerRegistry {
     @Override
     public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
         String name, @Nullable String authority) {
@@ -100,7 +106,9 @@ final class Net {
     }
   }
 
-  /** Uses other limits for connections that are opened from now on. */
+  /**
+   * Replaces the configuration for connections that are opened from now on.
+   */
   void use(GrpcTransportConfig other) {
     config = other;
   }
@@ -145,7 +153,7 @@ final class Net {
     if (present != null) {
       return present;
     }
-    making.lock();
+    loopsLock.lock();
     try {
       present = loops;
       if (present == null) {
@@ -158,16 +166,20 @@ final class Net {
       }
       return present;
     } finally {
-      making.unlock();
+      loopsLock.unlock();
     }
   }
 
-  /** The thread that serves one peer. */
+  /**
+   * Returns the next event loop, to which the caller can assign a peer.
+   */
   EventLoop loop() {
     return loops().next();
   }
 
-  /** For tasks that read and write snapshots, and may block. */
+  /**
+   * Returns the executor for blocking snapshot I/O.
+   */
   Executor disk() {
     return disk;
   }
@@ -223,8 +235,7 @@ final class Net {
   }
 
   /**
-   * Listens.
-   *
+   * Starts the gRPC server on the bind address.
    * @throws TransportException if it cannot listen on the address
    */
   Server listen(ServerServiceDefinition service) {
@@ -253,7 +264,7 @@ final class Net {
               .flowControlWindow(GrpcTransportConfig.WINDOW_BYTES)
               .maxInboundMetadataSize(METADATA_BYTES_MAX)
               .maxInboundMessageSize(inboundBytesMax())
-              .fallbackHandlerRegistry(new MoreServices())
+              .fallbackHandlerRegistry(new AdditionalServices())
               .addService(service);
       if (tls != null) {
         builder.sslContext(tls.server());
@@ -269,46 +280,45 @@ final class Net {
   }
 
   /**
-   * Closes connections and socket and ends the threads; waits for them, unless called by one of
-   * them.
+   * Closes all connections and the server, and shuts down the threads. Waits for them to terminate, unless it is called on one of them.
    */
   void close(@Nullable Server server) {
-    EventLoopGroup begun;
-    making.lock();
+    EventLoopGroup startedLoops;
+    loopsLock.lock();
     try {
       closed = true;
-      begun = loops;
+      startedLoops = loops;
     } finally {
-      making.unlock();
+      loopsLock.unlock();
     }
     if (server != null) {
       server.shutdownNow();
     }
     List.copyOf(channels).forEach(this::release);
-    boolean waits = !threads.contains(Thread.currentThread());
+    boolean shouldWait = !threads.contains(Thread.currentThread());
     try {
-      if (waits && server != null) {
+      if (shouldWait && server != null) {
         server.awaitTermination(CLOSE_TIMEOUT.toNanos(), NANOSECONDS);
       }
       disk.shutdown();
       lookups.values().forEach(ThreadPoolExecutor::shutdownNow);
-      if (waits) {
+      if (shouldWait) {
         disk.awaitTermination(CLOSE_TIMEOUT.toNanos(), NANOSECONDS);
       }
-      if (begun == null) {
+      if (startedLoops == null) {
         return;
       }
-      var ending = begun.shutdownGracefully(0, CLOSE_TIMEOUT.toNanos(), NANOSECONDS);
-      if (waits && ending.await(CLOSE_TIMEOUT.toNanos(), NANOSECONDS)) {
-        // Their tasks have ended; the threads end shortly after.
+      var termination = startedLoops.shutdownGracefully(0, CLOSE_TIMEOUT.toNanos(), NANOSECONDS);
+      if (shouldWait && termination.await(CLOSE_TIMEOUT.toNanos(), NANOSECONDS)) {
+        // The executors report termination slightly before their threads exit.
         for (Thread thread : threads) {
           thread.join(CLOSE_TIMEOUT.toMillis());
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      if (begun != null) {
-        var unused = begun.shutdownGracefully(0, 0, NANOSECONDS);
+      if (startedLoops != null) {
+        var unused = startedLoops.shutdownGracefully(0, 0, NANOSECONDS);
       }
     }
   }

@@ -11,7 +11,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Accepts only certificates with the name of one node, from any host; see {@link GrpcTls}. */
+/**
+ * A trust manager that verifies the node name in a server's certificate instead of the host name; see {@link GrpcTls}.
+ */
 final class NodeTrust extends X509ExtendedTrustManager {
   private static final int TYPE_URI = 6;
 
@@ -19,8 +21,9 @@ final class NodeTrust extends X509ExtendedTrustManager {
   private final String name;
 
   /**
+   * Creates a trust manager for connections to the named node.
    * @param authorities verifies that a trusted authority has issued the certificate
-   * @param name the node's name in its certificate; any that begins so if it ends with a slash
+   * @param name the required subject alternative name; matched as a prefix if it ends with a slash
    */
   NodeTrust(X509TrustManager authorities, String name) {
     this.authorities = authorities;
@@ -33,7 +36,9 @@ final class NodeTrust extends X509ExtendedTrustManager {
         .anyMatch(name.endsWith("/") ? each -> each.startsWith(name) : name::equals);
   }
 
-  /** Its subject alternative names that are URIs. */
+  /**
+   * Returns the certificate's subject alternative names of type URI.
+   */
   static List<String> names(Certificate certificate) {
     try {
       Collection<List<?>> names =

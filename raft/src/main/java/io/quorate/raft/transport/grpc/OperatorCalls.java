@@ -23,9 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls to an operator service, each on a connection of its own: they are rare, and must not wait
- * for a backoff.
- *
+ * The client side of the operator service. Each call opens its own connection, because calls are rare and must not be delayed by a reconnect backoff.
  * @hidden
  */
 @Internal
@@ -33,10 +31,9 @@ public final class OperatorCalls {
   private OperatorCalls() {}
 
   /**
-   * Calls a node from outside, and waits.
-   *
-   * @param tls with a certificate that has a name in the node's cluster; {@code null} for none
-   * @throws TransportException if no answer comes
+   * Calls a node from a process outside the cluster, and blocks until it responds.
+   * @param tls TLS settings whose certificate has a name in the node's cluster; {@code null} for plaintext
+   * @throws TransportException if the call fails or times out
    */
   public static byte[] call(
       PeerAddress address, @Nullable GrpcTls tls, byte[] request, Duration timeout) {
@@ -77,19 +74,19 @@ public final class OperatorCalls {
       byte[] request,
       Duration timeout) {
     AtomicBoolean sent = new AtomicBoolean();
-    CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
+    CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
     CompletableFuture<Status> end = new CompletableFuture<>();
     ClientCall<InputStream, ByteBuffer> call =
         channel.newCall(
             method,
             CallOptions.DEFAULT
                 .withDeadlineAfter(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
-                .withStreamTracerFactory(new Calls.Tracing(sent)));
+                .withStreamTracerFactory(new Calls.SendTracer(sent)));
     call.start(
         new ClientCall.Listener<>() {
           @Override
           public void onMessage(ByteBuffer message) {
-            answer.complete(message);
+            response.complete(message);
           }
 
           @Override
@@ -101,22 +98,23 @@ public final class OperatorCalls {
     call.request(1);
     call.sendMessage(new ByteArrayInputStream(request));
     call.halfClose();
-    // gRPC's own timer ends with the threads of a transport that is closed.
+    // A fallback timeout: gRPC's deadline never fires if the transport's threads have been shut
+    // down.
     Status status =
         end.completeOnTimeout(
                 Status.DEADLINE_EXCEEDED, timeout.plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS)
             .join();
-    if (status.isOk() && answer.isDone()) {
-      return bytes(answer.join());
+    if (status.isOk() && response.isDone()) {
+      return bytes(response.join());
     }
     boolean isRefused =
         status.getCode() == Status.Code.UNIMPLEMENTED
             || status.getCode() == Status.Code.PERMISSION_DENIED;
     throw new TransportException(
-        sent.get() && !isRefused, channel.authority() + ": " + words(status), status.getCause());
+        sent.get() && !isRefused, channel.authority() + ": " + describe(status), status.getCause());
   }
 
-  private static String words(Status status) {
+  private static String describe(Status status) {
     Throwable cause = status.getCause();
     return switch (status.getCode()) {
       case UNIMPLEMENTED -> "its operator service is not running";

@@ -27,8 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What {@link io.quorate.raft.operator.OperatorService} needs of a transport. Thread-safe.
- *
+ * Gives {@link io.quorate.raft.operator.OperatorService} access to a transport: serves operator requests and gRPC health checks on its port, and calls other nodes. Thread-safe.
  * @hidden
  */
 @Internal
@@ -47,15 +46,16 @@ public final class OperatorPort implements AutoCloseable {
 
   private final GrpcTransport transport;
 
-  /** Serves nothing yet. */
+  /**
+   * Creates an instance, which accepts no calls until {@link #serve} is called.
+   */
   public OperatorPort(GrpcTransport transport) {
     this.transport = transport;
   }
 
   /**
-   * Begins to answer, on virtual threads.
-   *
-   * @param health by the name that gRPC's health check asks for
+   * Starts serving operator requests and health checks, each on a virtual thread.
+   * @param health the health checks, keyed by the service name in a gRPC health check request
    */
   public void serve(UnaryOperator<byte[]> operator, Map<String, BooleanSupplier> health) {
     transport
@@ -66,7 +66,9 @@ public final class OperatorPort implements AutoCloseable {
                 service(Wire.HEALTH, false, request -> check(health, request))));
   }
 
-  /** Whether clients have to show a certificate. */
+  /**
+   * Returns whether clients must present a certificate.
+   */
   public boolean isAuthenticated() {
     GrpcTls tls = transport.config().tls();
     return tls != null && tls.mutual();
@@ -90,15 +92,15 @@ public final class OperatorPort implements AutoCloseable {
 
   private ServerServiceDefinition service(
       MethodDescriptor<InputStream, ByteBuffer> method,
-      boolean needsName,
+      boolean requiresCertificate,
       UnaryOperator<byte[]> handler) {
-    Semaphore slots = new Semaphore(CALLS_MAX);
+    Semaphore permits = new Semaphore(CALLS_MAX);
     String prefix = GrpcTls.prefixOf(transport.cluster());
     return ServerServiceDefinition.builder(requireNonNull(method.getServiceName()))
         .addMethod(
             Wire.received(method),
             (call, headers) -> {
-              if (needsName && !Handshake.named(call, prefix)) {
+              if (requiresCertificate && !Handshake.hasCertificateName(call, prefix)) {
                 call.close(
                     Status.PERMISSION_DENIED.withDescription(
                         "certificate: no name in this cluster (expected: one such as "
@@ -111,8 +113,8 @@ public final class OperatorPort implements AutoCloseable {
               return new ServerCall.Listener<>() {
                 @Override
                 public void onMessage(ByteBuffer request) {
-                  if (slots.tryAcquire()) {
-                    Thread.startVirtualThread(() -> answer(call, handler, request, slots));
+                  if (permits.tryAcquire()) {
+                    Thread.startVirtualThread(() -> answer(call, handler, request, permits));
                   } else {
                     call.close(
                         Status.RESOURCE_EXHAUSTED.withDescription(
@@ -129,7 +131,7 @@ public final class OperatorPort implements AutoCloseable {
       ServerCall<ByteBuffer, InputStream> call,
       UnaryOperator<byte[]> handler,
       ByteBuffer request,
-      Semaphore slots) {
+      Semaphore permits) {
     Status status = Status.OK;
     try {
       byte[] answer = handler.apply(OperatorCalls.bytes(request));
@@ -141,15 +143,14 @@ public final class OperatorPort implements AutoCloseable {
       LOG.error("raft.operator.failed", e);
       status = Status.INTERNAL.withDescription(e.toString());
     } finally {
-      slots.release();
+      permits.release();
     }
     call.close(status, new Metadata());
   }
 
   /**
-   * Calls the operator service of another node with this one's certificate, and waits.
-   *
-   * @throws TransportException if no answer comes
+   * Calls the operator service of another node, using this node's certificate, and blocks until it responds.
+   * @throws TransportException if the call fails or times out
    */
   public byte[] call(long node, PeerAddress address, byte[] request, Duration timeout) {
     Net net = transport.net();
@@ -171,22 +172,30 @@ public final class OperatorPort implements AutoCloseable {
     return transport.qualifiedCluster();
   }
 
-  /** Where it listens. */
+  /**
+   * Returns the address on which the transport listens.
+   */
   public PeerAddress address() {
     return new PeerAddress(transport.config().bind().host(), transport.port());
   }
 
-  /** The addresses of the other nodes that are in use. */
+  /**
+   * Returns the effective addresses of the other nodes.
+   */
   public Map<Long, PeerAddress> peers() {
     return transport.addresses();
   }
 
-  /** Lets a function change the addresses that the application has configured. */
+  /**
+   * Sets a function that overrides the peer addresses configured by the application.
+   */
   public void overlay(UnaryOperator<Map<Long, PeerAddress>> function) {
     transport.overlay(function);
   }
 
-  /** Takes no further calls. */
+  /**
+   * Stops accepting operator requests and health checks.
+   */
   @Override
   public void close() {
     transport.net().serve(List.of());

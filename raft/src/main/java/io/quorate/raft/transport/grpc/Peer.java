@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * The connections to one node:
  *
  * <pre>
- *   connection 1   heartbeats, votes, reads and their answers
- *   connection 2   entries and their answers; calls
+ *   connection 1   heartbeats, votes, reads and their responses
+ *   connection 2   entries and their responses; calls
  *   connection 3   a snapshot, while there is one to send
  * </pre>
  *
@@ -29,7 +29,9 @@ final class Peer {
   private final PeerStream entries;
   private final Calls calls;
 
-  /** The groups a snapshot is being sent for. */
+  /**
+   * The groups that have a snapshot transfer in progress.
+   */
   private final Set<Integer> uploading = ConcurrentHashMap.newKeySet();
 
   Peer(PeerContext context) {
@@ -37,17 +39,16 @@ final class Peer {
     this.context = context;
     this.entries = new PeerStream(context, Wire.ENTRIES, bytesMax, null);
     this.control =
-        new PeerStream(context, Wire.CONTROL, GrpcTransportConfig.CONTROL_BYTES_MAX, this::renew);
+        new PeerStream(context, Wire.CONTROL, GrpcTransportConfig.CONTROL_BYTES_MAX, this::resetConnection);
     this.calls = new Calls(context, entries, bytesMax);
   }
 
   /**
-   * Closes both connections when the first one is found dead. Only the first one is probed: on the
-   * second an answer may have to wait behind megabytes of entries.
+   * Closes the control and entries connections when the control connection is found dead. Only that one is probed, because on the other a probe could time out behind megabytes of entries.
    */
-  private void renew() {
-    control.renew();
-    entries.renew();
+  private void resetConnection() {
+    control.resetConnection();
+    entries.resetConnection();
   }
 
   PeerAddress address() {
@@ -55,25 +56,24 @@ final class Peer {
   }
 
   void send(int group, Message message, long stamp) {
-    PeerStream lane =
+    PeerStream stream =
         switch (Traffic.of(message)) {
           case CONTROL -> control;
           case ENTRIES -> entries;
         };
-    lane.send(group, message, stamp);
+    stream.send(group, message, stamp);
   }
 
   void sendStart(int group, StartMessage message, long stamp) {
     control.send(group, message, stamp);
   }
 
-  CompletableFuture<ByteBuffer> call(int group, ByteBuffer question, long stamp) {
-    return calls.call(group, question, stamp);
+  CompletableFuture<ByteBuffer> call(int group, ByteBuffer request, long stamp) {
+    return calls.call(group, request, stamp);
   }
 
   /**
-   * Sends a snapshot; completes with {@code false} at once if one is already being sent for the
-   * group.
+   * Sends a snapshot. Completes with {@code false} immediately if one is already being sent for the group.
    */
   CompletableFuture<Boolean> upload(
       SnapshotWire.Begin begin, SnapshotBytes snapshot, TokenBucket rate) {

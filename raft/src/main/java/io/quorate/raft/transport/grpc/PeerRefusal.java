@@ -21,14 +21,16 @@ public enum PeerRefusal {
   MALFORMED(
       "the handshake is missing or malformed (check that the address is a node of this library)");
 
-  private final String words;
+  private final String description;
 
-  PeerRefusal(String words) {
-    this.words = words;
+  PeerRefusal(String description) {
+    this.description = description;
   }
 
-  /** The reason in words, and what to check. */
-  String words() {
-    return words;
+  /**
+   * Returns a human-readable description of the reason and its remedy.
+   */
+  String description() {
+    return description;
   }
 }

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  *    └────── failed: the queue is dropped, backoff ────┘
  * </pre>
  *
- * <p>Any thread may queue messages; everything else runs on one event loop. A turn writes the
+ * <p>Any thread may queue messages; everything else runs on one event loop. The loop writes the
  * queued messages into frames as long as gRPC is ready, and continues when it is ready again: no
  * message waits for a timer. An unreachable node costs one attempt per backoff interval, and none
  * while there are no messages for it.
@@ -47,8 +47,10 @@ import org.slf4j.LoggerFactory;
 final class PeerStream {
   private static final Logger log = LoggerFactory.getLogger(PeerStream.class);
 
-  /** A queued message, or one about starts if {@code message} is null. */
-  private record Waiting(
+  /**
+   * A queued message. Exactly one of {@code message} and {@code start} is non-null.
+   */
+  private record QueuedMessage(
       int group, @Nullable Message message, @Nullable StartMessage start, long stamp, int bytes) {}
 
   private final GrpcTransportConfig config;
@@ -61,12 +63,16 @@ final class PeerStream {
   private final MethodDescriptor<InputStream, ByteBuffer> method;
   private final long bytesMax;
 
-  private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
+  private final Queue<QueuedMessage> waiting = new ConcurrentLinkedQueue<>();
 
-  /** At most {@link #bytesMax}. */
+  /**
+   * The total size of the queued messages, which is limited by {@link #bytesMax}.
+   */
   private final AtomicLong waitingBytes = new AtomicLong();
 
-  /** Whether a turn of the loop is scheduled that will send the queued messages. */
+  /**
+   * Whether {@link #drain} is already scheduled on the event loop.
+   */
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
   /** The groups whose loss of messages was reported since the queue was last empty. */
@@ -78,7 +84,7 @@ final class PeerStream {
   private final FrameWriter frame = new FrameWriter();
 
   /** Null if the connection is not probed. */
-  private final @Nullable KeepAlive pulse;
+  private final @Nullable KeepAlive keepAlive;
 
   /** The groups that have sent a message on the open stream. */
   private final BitSet used = new BitSet();
@@ -100,16 +106,14 @@ final class PeerStream {
   private long notBeforeNanos;
 
   /**
-   * Creates a stream; the first message opens it.
-   *
-   * @param dead called on the loop when the connection does not answer any more; null to not probe
-   *     it
+   * Creates a stream, which connects when the first message is sent.
+   * @param onDead called on the event loop when a keep-alive probe times out; null to disable probes
    */
   PeerStream(
       PeerContext context,
       MethodDescriptor<InputStream, ByteBuffer> method,
       long bytesMax,
-      @Nullable Runnable dead) {
+      @Nullable Runnable onDead) {
     this.config = context.config();
     this.net = context.net();
     this.handshake = context.handshake();
@@ -120,14 +124,16 @@ final class PeerStream {
     this.method = method;
     this.bytesMax = bytesMax;
     this.notBeforeNanos = config.ticker().nanos();
-    this.pulse = dead == null ? null : new KeepAlive(config, this::later, dead);
+    this.keepAlive = onDead == null ? null : new KeepAlive(config, this::later, onDead);
   }
 
-  /** Queues a message, or drops it if there is no room. Any thread. */
+  /**
+   * Queues a message, or drops it if it is too large or the queue is full. Thread-safe.
+   */
   void send(int group, Message message, long stamp) {
     int bytes = FrameWriter.bytesOf(message);
     if (bytes > config.messageBytesMax()) {
-      if (lose(group)) {
+      if (reportLoss(group)) {
         log.error(
             "message.too-large to={} group={} bytes={} bytesMax={}",
             Long.toUnsignedString(node),
@@ -136,19 +142,21 @@ final class PeerStream {
             config.messageBytesMax());
       }
     } else {
-      queue(new Waiting(group, message, null, stamp, bytes));
+      queue(new QueuedMessage(group, message, null, stamp, bytes));
     }
   }
 
-  /** The same for a message about starts. */
+  /**
+   * Queues a message of the start handshake, or drops it if the queue is full. Thread-safe.
+   */
   void send(int group, StartMessage message, long stamp) {
-    queue(new Waiting(group, null, message, stamp, FrameWriter.START_BYTES_MAX));
+    queue(new QueuedMessage(group, null, message, stamp, FrameWriter.START_BYTES_MAX));
   }
 
-  private void queue(Waiting next) {
+  private void queue(QueuedMessage next) {
     if (waitingBytes.addAndGet(next.bytes) > bytesMax) {
       waitingBytes.addAndGet(-next.bytes);
-      lose(next.group);
+      reportLoss(next.group);
     } else {
       waiting.add(next);
       if (scheduled.compareAndSet(false, true)) {
@@ -171,23 +179,24 @@ final class PeerStream {
    * Reports a loss to the group, if it is the first one since the queue was last empty; returns
    * whether it was.
    */
-  private boolean lose(int group) {
+  private boolean reportLoss(int group) {
     boolean first = lost.add(group);
     if (first) {
-      later(() -> tellLost(group)); // The receiver may call send, so not in the middle of a step.
+      // Deferred, because the receiver may call send, which must not re-enter this stream while
+      // its state is being updated.
+      later(() -> notifyUnreachable(group));
     }
     return first;
   }
 
-  private void tellLost(int group) {
+  private void notifyUnreachable(int group) {
     if (!closed) {
       receiver.unreachable(group, node);
     }
   }
 
   /**
-   * Runs a task at once if this is the loop's thread, else on the loop. Does nothing once the
-   * transport is closed.
+   * Runs a task on the event loop, directly if the caller is already on it. The task is dropped if the loop has shut down.
    */
   private void onLoop(Runnable task) {
     if (loop.inEventLoop()) {
@@ -208,7 +217,7 @@ final class PeerStream {
   private void drain() {
     scheduled.set(false);
     if (closed || (stream == null && !waiting.isEmpty() && !connect())) {
-      loseWaiting();
+      dropQueued();
       return;
     }
     ClientCall<InputStream, ByteBuffer> current = stream;
@@ -229,21 +238,21 @@ final class PeerStream {
     if (!lost.isEmpty() && waiting.isEmpty()) {
       lost.clear();
     }
-    if (pulse != null && channel != null) {
-      pulse.feel(channel);
+    if (keepAlive != null && channel != null) {
+      keepAlive.probeIfDue(channel);
     }
   }
 
   /** Fills the frame with queued messages; returns whether there were any. */
   private boolean fill() {
     int bytes = 0;
-    for (Waiting next = waiting.peek();
+    for (QueuedMessage next = waiting.peek();
         next != null && (bytes == 0 || bytes + next.bytes <= config.frameBytes());
         next = waiting.peek()) {
       waiting.remove();
       waitingBytes.addAndGet(-next.bytes);
       if (next.start != null && version < Wire.VERSION_OF_STARTS) {
-        answerFor(next.group, next.start);
+        respondForOlderPeer(next.group, next.start);
         continue;
       }
       bytes += next.bytes;
@@ -260,20 +269,22 @@ final class PeerStream {
     return bytes > 0;
   }
 
-  /** A node of an older release does not store starts, and waits for nothing. */
-  private void answerFor(int group, StartMessage message) {
+  /**
+   * Responds to the start handshake on behalf of a peer whose release does not support it. This node would otherwise wait forever for the acknowledgement.
+   */
+  private void respondForOlderPeer(int group, StartMessage message) {
     if (message instanceof StartMessage.Started started) {
-      StartMessage answer =
+      StartMessage response =
           new StartMessage.StartKnown(
               started.term(), started.boot(), StartMessage.StartKnown.NOT_STORED, false);
-      later(() -> receiver.receiveStart(group, node, answer));
+      later(() -> receiver.receiveStart(group, node, response));
     }
   }
 
-  private void loseWaiting() {
-    for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
+  private void dropQueued() {
+    for (QueuedMessage next = waiting.poll(); next != null; next = waiting.poll()) {
       waitingBytes.addAndGet(-next.bytes);
-      lose(next.group);
+      reportLoss(next.group);
     }
   }
 
@@ -295,9 +306,9 @@ final class PeerStream {
       ClientCall<InputStream, ByteBuffer> call =
           next.newCall(method, CallOptions.DEFAULT.withOnReadyThreshold(config.frameBytes()));
       stream = call;
-      long mine = ++streams;
-      timeout = loop.schedule(() -> timedOut(mine), config.connectTimeout().toNanos(), NANOSECONDS);
-      call.start(new Listener(mine), handshake.introduce(node));
+      long streamId = ++streams;
+      timeout = loop.schedule(() -> timedOut(streamId), config.connectTimeout().toNanos(), NANOSECONDS);
+      call.start(new Listener(streamId), handshake.requestHeaders(node));
       call.request(1);
       return true;
     } catch (IOException | RuntimeException e) {
@@ -306,9 +317,9 @@ final class PeerStream {
     }
   }
 
-  private void timedOut(long which) {
+  private void timedOut(long streamId) {
     ClientCall<?, ?> current = stream;
-    if (current != null && which == streams && !open) {
+    if (current != null && streamId == streams && !open) {
       current.cancel("not reached in " + config.connectTimeout(), null);
     }
   }
@@ -323,7 +334,7 @@ final class PeerStream {
     open = true;
     openedNanos = config.ticker().nanos();
     refusal = null;
-    endTimeout();
+    cancelTimeout();
     log.info(
         "peer.reached node={} address={} stream={}",
         Long.toUnsignedString(node),
@@ -332,7 +343,7 @@ final class PeerStream {
     drain();
   }
 
-  private void endTimeout() {
+  private void cancelTimeout() {
     if (timeout != null) {
       timeout.cancel(false);
       timeout = null;
@@ -341,10 +352,10 @@ final class PeerStream {
 
   private void failed(Status status, @Nullable Metadata trailers) {
     long now = config.ticker().nanos();
-    boolean lasted = open && now - openedNanos > config.reconnect().cap().toNanos();
-    failures = lasted ? 1 : failures + 1;
-    long pause = config.reconnect().pauseAfter(failures, config.node() * 31 + node).toNanos();
-    notBeforeNanos = now + pause;
+    boolean wasStable = open && now - openedNanos > config.reconnect().cap().toNanos();
+    failures = wasStable ? 1 : failures + 1;
+    long backoffNanos = config.reconnect().pauseAfter(failures, config.node() * 31 + node).toNanos();
+    notBeforeNanos = now + backoffNanos;
     PeerRefusal before = refusal;
     refusal = Handshake.refusal(trailers);
     if (!closed && (failures == 1 || open || refusal != before)) {
@@ -353,24 +364,24 @@ final class PeerStream {
           Long.toUnsignedString(node),
           address,
           method.getBareMethodName(),
-          // Its own toString has the stack trace of the cause.
+          // Status.toString would include the stack trace of the cause.
           status.withCause(null) + (status.getCause() == null ? "" : " " + status.getCause()),
           refusal);
     }
     open = false;
     stream = null;
-    endTimeout();
+    cancelTimeout();
     if (channel != null) {
       net.release(channel);
       channel = null;
     }
-    used.stream().forEach(this::lose);
+    used.stream().forEach(this::reportLoss);
     used.clear();
-    loseWaiting();
+    dropQueued();
   }
 
   /** Closes a dead connection; the next message opens a new one. On the loop. */
-  void renew() {
+  void resetConnection() {
     ClientCall<?, ?> current = stream;
     if (current != null && open) {
       current.cancel("no response on the connection within " + config.connectTimeout(), null);
@@ -386,21 +397,21 @@ final class PeerStream {
           if (current != null) {
             current.cancel("closed", null);
           }
-          loseWaiting();
+          dropQueued();
         });
   }
 
   private final class Listener extends ClientCall.Listener<ByteBuffer> {
-    private final long which;
+    private final long streamId;
 
-    Listener(long which) {
-      this.which = which;
+    Listener(long streamId) {
+      this.streamId = streamId;
     }
 
     private void ifCurrent(Runnable task) {
       onLoop(
           () -> {
-            if (stream != null && which == streams) {
+            if (stream != null && streamId == streams) {
               task.run();
             }
           });

@@ -13,11 +13,15 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What PEM files hold, or what they held before if they cannot be used now. Thread-safe. */
+/**
+ * A value that is parsed from PEM files and reloaded when they change. If the files are unreadable or invalid, for example in the middle of a certificate rotation, the last valid value is returned. Thread-safe.
+ */
 final class ReloadedPem<T> {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadedPem.class);
 
-  /** Gets the contents of the files, in their order. */
+  /**
+   * Parses the contents of the files, which are passed in the order of their paths.
+   */
   interface Parser<T> {
     T parse(List<? extends InputStream> files) throws IOException, GeneralSecurityException;
   }
@@ -26,7 +30,9 @@ final class ReloadedPem<T> {
   private final Parser<T> parser;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Compared by content: times and sizes can stay the same, and links hide them. */
+  /**
+   * The contents that were last read. Changes are detected by content, because a replaced file or symbolic link can have the same modification time and size.
+   */
   private List<String> texts;
 
   private T value;

@@ -11,7 +11,9 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
-/** A server's context that begins each connection with the latest one. */
+/**
+ * A server-side SSL context that delegates to the latest context for each new connection, so that certificates can be rotated without a restart.
+ */
 final class ReloadingSslContext extends SslContext {
   private final Supplier<SslContext> latest;
 
@@ -19,7 +21,9 @@ final class ReloadingSslContext extends SslContext {
     this.latest = latest;
   }
 
-  /** Netty shows its readers of PEM to subclasses only. */
+  /**
+   * Parses a certificate chain and its private key. Declared here because Netty's PEM parsers are accessible only to subclasses of {@link SslContext}.
+   */
   static TlsContexts.Identity identity(InputStream certificates, InputStream key)
       throws IOException, GeneralSecurityException {
     return new TlsContexts.Identity(certificates(certificates), toPrivateKey(key, null));
@@ -40,7 +44,8 @@ final class ReloadingSslContext extends SslContext {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Abstract, and gRPC asks it for HTTP/2.
+  // The method is abstract, and gRPC calls it to check for HTTP/2 support.
+  @SuppressWarnings("deprecation")
   public io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator
       applicationProtocolNegotiator() {
     return latest.get().applicationProtocolNegotiator();

@@ -28,8 +28,10 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
   private final Downloads downloads;
   private final SerialExecutor serial;
 
-  /** Done once the sink is released. */
-  private final CompletableFuture<Void> over = new CompletableFuture<>();
+  /**
+   * Completes when the sink has been released.
+   */
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
 
   private @Nullable SnapshotSink sink;
   private SnapshotWire.@Nullable Begin begin;
@@ -65,7 +67,7 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
 
   @Override
   public void onMessage(ByteBuffer message) {
-    later(() -> taken(message));
+    later(() -> handleMessage(message));
   }
 
   @Override
@@ -79,15 +81,14 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
   }
 
   /**
-   * Ends this download because a new one for the same group has begun; done when the new one may
-   * continue.
+   * Aborts this download because the sender has started a new one for the same group. The future completes when the new download may open the sink.
    */
-  CompletableFuture<Void> giveWay() {
+  CompletableFuture<Void> supersede() {
     later(() -> end(Status.ABORTED.withDescription("another stream took over")));
-    return over;
+    return released;
   }
 
-  private void taken(ByteBuffer message) {
+  private void handleMessage(ByteBuffer message) {
     if (ended) {
       return;
     }
@@ -95,9 +96,9 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
       if (begin == null) {
         SnapshotWire.Begin first = SnapshotWire.readBegin(message);
         begin = first;
-        // The one before, if there is one, may still be storing its last chunk.
+        // Wait for the previous download, if any, which may still be writing its last chunk.
         var unused =
-            downloads.enter(from, first.group(), this).thenRun(() -> later(() -> open(first)));
+            downloads.register(from, first.group(), this).thenRun(() -> later(() -> open(first)));
       } else {
         store(begin, message);
       }
@@ -117,8 +118,9 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
       sink = opened;
       offset = opened.resumeAt();
       if (offset > first.size()) {
-        // The part is from a larger snapshot of the same entry. Verifying it discards it for the
-        // next attempt.
+        // The partial file belongs to a larger snapshot with the same index and term. Completing
+        // it runs the verification, which deletes an invalid file, so that the next attempt starts
+        // from the beginning.
         opened.complete();
       }
       if (offset < 0 || offset > first.size()) {
@@ -178,7 +180,8 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
   }
 
   /**
-   * @param status how to end the call; {@code null} if it has ended by itself
+   * Ends the download and releases the sink.
+   * @param status the status with which to close the call; {@code null} if the call was cancelled
    */
   private void end(@Nullable Status status) {
     if (ended) {
@@ -198,8 +201,8 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
       call.close(status, new Metadata());
     }
     if (begin != null) {
-      downloads.leave(from, begin.group(), this);
+      downloads.unregister(from, begin.group(), this);
     }
-    over.complete(null);
+    released.complete(null);
   }
 }

@@ -36,13 +36,13 @@ final class SnapshotUpload {
 
   private @Nullable ManagedChannel channel;
   private @Nullable ClientCall<InputStream, ByteBuffer> call;
-  private @Nullable Future<?> watch;
+  private @Nullable Future<?> watchdog;
   private @Nullable ByteBuffer chunk;
   private long offset = -1;
   private boolean halfClosed;
-  private boolean waits;
+  private boolean throttled;
   private boolean confirmed;
-  private boolean over;
+  private boolean finished;
 
   /** Increases with each step that makes progress. */
   private long progress;
@@ -69,7 +69,7 @@ final class SnapshotUpload {
     try {
       serial.execute(
           () -> {
-            if (!over) {
+            if (!finished) {
               step.run();
             }
           });
@@ -80,27 +80,27 @@ final class SnapshotUpload {
 
   private void connect() {
     try {
-      ManagedChannel made = context.net().open(context.node(), context.address(), context.loop());
-      channel = made;
-      ClientCall<InputStream, ByteBuffer> stream = made.newCall(Wire.SNAPSHOT, CallOptions.DEFAULT);
+      ManagedChannel opened = context.net().open(context.node(), context.address(), context.loop());
+      channel = opened;
+      ClientCall<InputStream, ByteBuffer> stream = opened.newCall(Wire.SNAPSHOT, CallOptions.DEFAULT);
       call = stream;
-      stream.start(new Listener(), context.handshake().introduce(context.node()));
+      stream.start(new Listener(), context.handshake().requestHeaders(context.node()));
       stream.request(2);
-      watch();
+      scheduleWatchdog();
     } catch (IOException | RuntimeException e) {
       end(Status.UNAVAILABLE.withDescription("no connection could be made").withCause(e));
     }
   }
 
   /** Cancels the transfer if it makes no progress for too long. */
-  private void watch() {
+  private void scheduleWatchdog() {
     long seen = progress;
     try {
-      watch =
+      watchdog =
           context
               .loop()
               .schedule(
-                  () -> later(() -> watched(seen)),
+                  () -> later(() -> checkProgress(seen)),
                   context.config().snapshotStallMax().toNanos(),
                   NANOSECONDS);
     } catch (RejectedExecutionException closed) {
@@ -108,11 +108,11 @@ final class SnapshotUpload {
     }
   }
 
-  private void watched(long seen) {
+  private void checkProgress(long seen) {
     if (progress == seen) {
       cancel("no progress in " + context.config().snapshotStallMax(), null);
     } else {
-      watch();
+      scheduleWatchdog();
     }
   }
 
@@ -123,7 +123,7 @@ final class SnapshotUpload {
     }
   }
 
-  private void introduced(Metadata headers) {
+  private void onHandshake(Metadata headers) {
     ClientCall<InputStream, ByteBuffer> current = call;
     if (context.handshake().chosen(headers) == 0) {
       cancel("the node chose an unsupported version of the wire format", null);
@@ -133,17 +133,17 @@ final class SnapshotUpload {
     }
   }
 
-  private void told(ByteBuffer message) {
+  private void onOffset(ByteBuffer message) {
     progress++;
     try {
-      long told = SnapshotWire.readOffset(message);
-      if (offset < 0 && told <= begin.size()) {
-        offset = told;
-        pump();
-      } else if (halfClosed && told == begin.size()) {
+      long receivedOffset = SnapshotWire.readOffset(message);
+      if (offset < 0 && receivedOffset <= begin.size()) {
+        offset = receivedOffset;
+        sendChunks();
+      } else if (halfClosed && receivedOffset == begin.size()) {
         confirmed = true;
       } else {
-        cancel("offset: %d (expected: 0..%d, once)".formatted(told, begin.size()), null);
+        cancel("offset: %d (expected: 0..%d, once)".formatted(receivedOffset, begin.size()), null);
       }
     } catch (CodecException e) {
       cancel(e.getMessage() == null ? "damaged" : e.getMessage(), e);
@@ -151,9 +151,9 @@ final class SnapshotUpload {
   }
 
   /** Sends chunks as long as gRPC is ready and the rate allows. */
-  private void pump() {
+  private void sendChunks() {
     ClientCall<InputStream, ByteBuffer> current = call;
-    if (current == null || offset < 0 || halfClosed || waits) {
+    if (current == null || offset < 0 || halfClosed || throttled) {
       return;
     }
     try {
@@ -203,7 +203,7 @@ final class SnapshotUpload {
   }
 
   private void pause(long nanos) {
-    waits = true;
+    throttled = true;
     try {
       var unused =
           context
@@ -212,9 +212,9 @@ final class SnapshotUpload {
                   () ->
                       later(
                           () -> {
-                            waits = false;
+                            throttled = false;
                             progress++;
-                            pump();
+                            sendChunks();
                           }),
                   nanos,
                   NANOSECONDS);
@@ -223,11 +223,13 @@ final class SnapshotUpload {
     }
   }
 
-  /** The last step; also runs if the threads have ended. */
+  /**
+   * Releases all resources and reports the outcome. Called directly if the executor has shut down.
+   */
   private void end(Status status) {
-    over = true;
-    if (watch != null) {
-      watch.cancel(false);
+    finished = true;
+    if (watchdog != null) {
+      watchdog.cancel(false);
     }
     if (channel != null) {
       context.net().release(channel);
@@ -259,17 +261,17 @@ final class SnapshotUpload {
   private final class Listener extends ClientCall.Listener<ByteBuffer> {
     @Override
     public void onHeaders(Metadata headers) {
-      later(() -> introduced(headers));
+      later(() -> onHandshake(headers));
     }
 
     @Override
     public void onMessage(ByteBuffer message) {
-      later(() -> told(message));
+      later(() -> onOffset(message));
     }
 
     @Override
     public void onReady() {
-      later(SnapshotUpload.this::pump);
+      later(SnapshotUpload.this::sendChunks);
     }
 
     @Override
@@ -277,7 +279,7 @@ final class SnapshotUpload {
       try {
         serial.execute(
             () -> {
-              if (!over) {
+              if (!finished) {
                 end(status);
               }
             });

@@ -34,11 +34,11 @@ final class SnapshotWire {
     ByteBuffer bytes = ByteBuffer.allocate(length);
     bytes.position(Integer.BYTES).putShort((short) begin.group).putLong(begin.size);
     MessageCodec.encode(begin.install, bytes);
-    return Outgoing.of(sealed(bytes.flip()));
+    return Outgoing.of(withChecksum(bytes.flip()));
   }
 
   static Begin readBegin(ByteBuffer bytes) {
-    ByteBuffer content = opened(bytes, BEGIN_HEAD_BYTES);
+    ByteBuffer content = verified(bytes, BEGIN_HEAD_BYTES);
     int group = content.getShort() & 0xFFFF;
     long size = content.getLong();
     if (size < 0) {
@@ -54,11 +54,11 @@ final class SnapshotWire {
   static Outgoing offset(long offset) {
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + Long.BYTES);
     bytes.putInt(0).putLong(offset);
-    return Outgoing.of(sealed(bytes.flip()));
+    return Outgoing.of(withChecksum(bytes.flip()));
   }
 
   static long readOffset(ByteBuffer bytes) {
-    ByteBuffer content = opened(bytes, Integer.BYTES + Long.BYTES);
+    ByteBuffer content = verified(bytes, Integer.BYTES + Long.BYTES);
     long offset = content.getLong();
     if (offset < 0 || content.hasRemaining()) {
       throw new CodecException("offset", offset, ">= 0, and no further bytes");
@@ -67,28 +67,29 @@ final class SnapshotWire {
   }
 
   /**
-   * A chunk.
-   *
-   * @param bytes {@link #CHUNK_HEAD_BYTES} of free space, then bytes of the snapshot
+   * Encodes a chunk by filling in its header.
+   * @param bytes {@link #CHUNK_HEAD_BYTES} of free space, followed by bytes of the snapshot
    */
   static Outgoing chunk(long offset, ByteBuffer bytes) {
     bytes.putLong(bytes.position() + Integer.BYTES, offset);
-    return Outgoing.of(sealed(bytes));
+    return Outgoing.of(withChecksum(bytes));
   }
 
-  /** Verifies a chunk; returns its offset and bytes, still to be read. */
+  /**
+   * Verifies the checksum of a chunk, and returns the buffer positioned at the offset field.
+   */
   static ByteBuffer readChunk(ByteBuffer bytes) {
-    return opened(bytes, CHUNK_HEAD_BYTES);
+    return verified(bytes, CHUNK_HEAD_BYTES);
   }
 
-  private static ByteBuffer sealed(ByteBuffer bytes) {
+  private static ByteBuffer withChecksum(ByteBuffer bytes) {
     int start = bytes.position();
     return bytes.putInt(start, checksum(bytes, start + Integer.BYTES));
   }
 
-  private static ByteBuffer opened(ByteBuffer bytes, int least) {
-    if (bytes.remaining() < least) {
-      throw new CodecException("message", bytes.remaining() + " bytes", ">= " + least);
+  private static ByteBuffer verified(ByteBuffer bytes, int minBytes) {
+    if (bytes.remaining() < minBytes) {
+      throw new CodecException("message", bytes.remaining() + " bytes", ">= " + minBytes);
     }
     int actual = checksum(bytes, bytes.position() + Integer.BYTES);
     int expected = bytes.getInt();

@@ -11,13 +11,17 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BiFunction;
 
-/** One of Netty's implementations of sockets. */
+/**
+ * The event loop factory and channel types of a Netty transport, either epoll or NIO.
+ */
 record Sockets(
     BiFunction<Integer, ThreadFactory, EventLoopGroup> loops,
     Class<? extends Channel> client,
     Class<? extends ServerChannel> server) {
 
-  /** Those of the system if they are wanted and there, else the JDK's. */
+  /**
+   * Returns epoll if native sockets are requested and available, and NIO otherwise.
+   */
   @SuppressWarnings(
       "deprecation") // Older gRPC releases shade Netty 4.1, which has only these groups.
   static Sockets of(boolean isNative) {

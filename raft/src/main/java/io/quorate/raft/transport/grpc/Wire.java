@@ -9,14 +9,14 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
- * The gRPC methods of the wire format; requests and answers are bytes:
+ * The gRPC methods of the wire format; requests and responses are bytes:
  *
  * <pre>
- *   Control    stream of {@link FrameWriter frames} of heartbeats, votes and reads; no answers
- *   Entries    stream of frames of the other messages; no answers
- *   Call       group in 2 bytes, request -> answer
+ *   Control    stream of {@link FrameWriter frames} of heartbeats, votes and reads; no responses
+ *   Entries    stream of frames of the other messages; no responses
+ *   Call       group in 2 bytes, request -> response
  *   Snapshot   see {@link SnapshotWire}
- *   Alive      empty -> empty, answered at once; a probe of the connection
+ *   Alive      empty -> empty, returns immediately; a keep-alive probe
  * </pre>
  *
  * <p>Version 2 adds the messages of the start handshake, and version 3 adds identity stamps to
@@ -30,30 +30,36 @@ final class Wire {
 
   static final int VERSION_MAX = 3;
 
-  /** The first version whose nodes tell each other of their starts. */
+  /**
+   * The first version that supports the start handshake.
+   */
   static final int VERSION_OF_STARTS = 2;
 
   /** The first version whose frames carry the identity of a group. */
   static final int VERSION_OF_STAMPS = 3;
 
-  /** The header with the stamp of a call; earlier versions ignore it. */
+  /**
+   * The header with the identity stamp of a call; earlier versions ignore it.
+   */
   static final Metadata.Key<byte[]> STAMP =
       Metadata.Key.of("raft-stamp-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   static final MethodDescriptor<InputStream, ByteBuffer> CONTROL =
-      sent("Control", MethodDescriptor.MethodType.BIDI_STREAMING);
+      clientMethod("Control", MethodDescriptor.MethodType.BIDI_STREAMING);
   static final MethodDescriptor<InputStream, ByteBuffer> ENTRIES =
-      sent("Entries", MethodDescriptor.MethodType.BIDI_STREAMING);
+      clientMethod("Entries", MethodDescriptor.MethodType.BIDI_STREAMING);
   static final MethodDescriptor<InputStream, ByteBuffer> CALL =
-      sent("Call", MethodDescriptor.MethodType.UNARY);
+      clientMethod("Call", MethodDescriptor.MethodType.UNARY);
   static final MethodDescriptor<InputStream, ByteBuffer> SNAPSHOT =
-      sent("Snapshot", MethodDescriptor.MethodType.BIDI_STREAMING);
+      clientMethod("Snapshot", MethodDescriptor.MethodType.BIDI_STREAMING);
 
-  /** An older release answers with an error, which also shows that the connection works. */
+  /** The keep-alive probe. An older release responds with an error, which also proves that the connection works. */
   static final MethodDescriptor<InputStream, ByteBuffer> ALIVE =
-      sent("Alive", MethodDescriptor.MethodType.BIDI_STREAMING);
+      clientMethod("Alive", MethodDescriptor.MethodType.BIDI_STREAMING);
 
-  /** A request to the operator service and its answer, as JSON. */
+  /**
+   * The method of the operator service. Its requests and responses are JSON.
+   */
   static final MethodDescriptor<InputStream, ByteBuffer> OPERATE =
       CALL.toBuilder().setFullMethodName("quorate.raft.Operator/Call").build();
 
@@ -70,8 +76,7 @@ final class Wire {
   static final Metadata.Key<String> TO = key("quorate-to");
 
   /**
-   * In a request the versions that the client supports, {@code min-max}; in an answer the chosen
-   * one.
+   * In a request, the versions that the client supports, as {@code min-max}; in a response, the negotiated version.
    */
   static final Metadata.Key<String> VERSION = key("quorate-wire");
 
@@ -87,13 +92,13 @@ final class Wire {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  private static MethodDescriptor<InputStream, ByteBuffer> sent(
+  private static MethodDescriptor<InputStream, ByteBuffer> clientMethod(
       String name, MethodDescriptor.MethodType type) {
     return MethodDescriptor.<InputStream, ByteBuffer>newBuilder()
         .setType(type)
         .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, name))
-        .setRequestMarshaller(new Sent())
-        .setResponseMarshaller(new Received())
+        .setRequestMarshaller(new OutboundMarshaller())
+        .setResponseMarshaller(new InboundMarshaller())
         .build();
   }
 
@@ -103,13 +108,13 @@ final class Wire {
     return MethodDescriptor.<ByteBuffer, InputStream>newBuilder()
         .setType(method.getType())
         .setFullMethodName(method.getFullMethodName())
-        .setRequestMarshaller(new Received())
-        .setResponseMarshaller(new Sent())
+        .setRequestMarshaller(new InboundMarshaller())
+        .setResponseMarshaller(new OutboundMarshaller())
         .build();
   }
 
   /** Passes a stream to gRPC as it is. */
-  private static final class Sent implements MethodDescriptor.Marshaller<InputStream> {
+  private static final class OutboundMarshaller implements MethodDescriptor.Marshaller<InputStream> {
     @Override
     public InputStream stream(InputStream value) {
       return value;
@@ -122,7 +127,7 @@ final class Wire {
   }
 
   /** Copies the message from gRPC's buffers, which are reused, into an array of its own. */
-  private static final class Received implements MethodDescriptor.Marshaller<ByteBuffer> {
+  private static final class InboundMarshaller implements MethodDescriptor.Marshaller<ByteBuffer> {
     @Override
     public InputStream stream(ByteBuffer value) {
       throw new UnsupportedOperationException("only received");

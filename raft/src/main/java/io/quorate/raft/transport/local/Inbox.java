@@ -13,22 +13,22 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of one node: first tasks, then heartbeats, votes and reads, then entries. The links
- * take turns. Bounded in bytes for each link and class of messages. Filled by any thread, emptied
- * by one.
+ * The inbound queue of one node. Tasks have the highest priority, followed by control messages (heartbeats, votes and reads) and then entries. Within each class of messages, every sender's link has its own queue with a byte limit, and the links are served round-robin. Supports many producers and a single consumer.
  */
 final class Inbox {
-  /** How long a link pauses when the receiver had no room for its message. */
-  private static final long REST_NANOS = 1_000_000;
+  /**
+   * How long a link is paused after the receiver rejected its message because its queue was full.
+   */
+  private static final long RETRY_DELAY_NANOS = 1_000_000;
 
   /** A queued message, or a task if {@code message} is {@code null}. */
   record Waiting(
       long from, int group, @Nullable Message message, long stamp, int bytes, Runnable task) {}
 
-  private static final class Lane {
+  private static final class LinkQueue {
     final Deque<Waiting> waiting = new ArrayDeque<>();
     long bytes;
-    boolean rests;
+    boolean paused;
   }
 
   private final int bytesMax;
@@ -37,8 +37,8 @@ final class Inbox {
 
   // The fields below are guarded by the lock.
   private final Queue<Runnable> tasks = new ArrayDeque<>();
-  private final Map<Long, Lane> control = new LinkedHashMap<>();
-  private final Map<Long, Lane> entries = new LinkedHashMap<>();
+  private final Map<Long, LinkQueue> control = new LinkedHashMap<>();
+  private final Map<Long, LinkQueue> entries = new LinkedHashMap<>();
   private boolean closed;
 
   Inbox(int bytesMax) {
@@ -46,7 +46,7 @@ final class Inbox {
   }
 
   /** The links for a message's class. */
-  private Map<Long, Lane> links(Message message) {
+  private Map<Long, LinkQueue> links(Message message) {
     return switch (Traffic.of(message)) {
       case CONTROL -> control;
       case ENTRIES -> entries;
@@ -59,7 +59,9 @@ final class Inbox {
     FIRST,
     /** Others are queued before it. */
     WAITS,
-    /** There was no room: it is lost. */
+    /**
+     * The queue is full or closed, so the message was dropped.
+     */
     NO_ROOM
   }
 
@@ -67,14 +69,14 @@ final class Inbox {
     int bytes = MessageCodec.encodedBytes(message);
     lock.lock();
     try {
-      Lane lane = links(message).computeIfAbsent(from, sender -> new Lane());
-      if (closed || lane.bytes + bytes > bytesMax) {
+      LinkQueue queue = links(message).computeIfAbsent(from, sender -> new LinkQueue());
+      if (closed || queue.bytes + bytes > bytesMax) {
         return Outcome.NO_ROOM;
       }
-      lane.bytes += bytes;
-      lane.waiting.add(new Waiting(from, group, message, stamp, bytes, () -> {}));
+      queue.bytes += bytes;
+      queue.waiting.add(new Waiting(from, group, message, stamp, bytes, () -> {}));
       changed.signal();
-      return lane.waiting.size() == 1 ? Outcome.FIRST : Outcome.WAITS;
+      return queue.waiting.size() == 1 ? Outcome.FIRST : Outcome.WAITS;
     } finally {
       lock.unlock();
     }
@@ -104,11 +106,11 @@ final class Inbox {
         if (next != null) {
           return next;
         }
-        boolean urgentRested = wakeAll(control);
-        boolean entriesRested = wakeAll(entries);
-        if (urgentRested || entriesRested) {
+        boolean controlWasPaused = resumeAll(control);
+        boolean entriesWerePaused = resumeAll(entries);
+        if (controlWasPaused || entriesWerePaused) {
           // If a message comes meanwhile, the paused links are retried early, which is harmless.
-          var unused = changed.awaitNanos(REST_NANOS);
+          var unused = changed.awaitNanos(RETRY_DELAY_NANOS);
         } else {
           changed.await();
         }
@@ -128,51 +130,55 @@ final class Inbox {
     return urgent == null ? poll(entries) : urgent;
   }
 
-  private static @Nullable Waiting poll(Map<Long, Lane> links) {
-    for (Map.Entry<Long, Lane> entry : links.entrySet()) {
-      Lane lane = entry.getValue();
-      if (!lane.rests && !lane.waiting.isEmpty()) {
+  private static @Nullable Waiting poll(Map<Long, LinkQueue> links) {
+    for (Map.Entry<Long, LinkQueue> entry : links.entrySet()) {
+      LinkQueue queue = entry.getValue();
+      if (!queue.paused && !queue.waiting.isEmpty()) {
         // Move it behind the others, so that each link gets its turn.
         links.remove(entry.getKey());
-        links.put(entry.getKey(), lane);
-        return lane.waiting.peek();
+        links.put(entry.getKey(), queue);
+        return queue.waiting.peek();
       }
     }
     return null;
   }
 
   /** Resumes the paused links; returns whether there were any. */
-  private static boolean wakeAll(Map<Long, Lane> kind) {
+  private static boolean resumeAll(Map<Long, LinkQueue> kind) {
     boolean any = false;
-    for (Lane lane : kind.values()) {
-      any |= lane.rests;
-      lane.rests = false;
+    for (LinkQueue queue : kind.values()) {
+      any |= queue.paused;
+      queue.paused = false;
     }
     return any;
   }
 
-  /** A message was delivered or dropped: releases its bytes. */
+  /**
+   * Removes a message that was delivered or dropped, and releases its bytes.
+   */
   void done(Waiting waiting) {
-    settle(waiting, true);
+    finishAttempt(waiting, true);
   }
 
-  /** There was no room for a message: it stays the first of its link, which pauses for a while. */
-  void rest(Waiting waiting) {
-    settle(waiting, false);
+  /**
+   * Briefly pauses the link of a message that the receiver rejected. The message stays at the head of its queue.
+   */
+  void retryLater(Waiting waiting) {
+    finishAttempt(waiting, false);
   }
 
-  private void settle(Waiting waiting, boolean gone) {
+  private void finishAttempt(Waiting waiting, boolean consumed) {
     Message message = waiting.message;
     lock.lock();
     try {
-      Lane lane = message == null ? null : links(message).get(waiting.from);
-      if (lane == null) {
+      LinkQueue queue = message == null ? null : links(message).get(waiting.from);
+      if (queue == null) {
         return;
       }
-      lane.rests = !gone;
-      if (gone) {
-        lane.waiting.remove();
-        lane.bytes -= waiting.bytes;
+      queue.paused = !consumed;
+      if (consumed) {
+        queue.waiting.remove();
+        queue.bytes -= waiting.bytes;
       }
     } finally {
       lock.unlock();

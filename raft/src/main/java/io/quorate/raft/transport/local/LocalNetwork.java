@@ -18,12 +18,12 @@ public final class LocalNetwork {
 
   record Link(long from, long to) {}
 
-  private record Question(Link link, CompletableFuture<ByteBuffer> answer) {}
+  private record PendingCall(Link link, CompletableFuture<ByteBuffer> response) {}
 
   private final int queueBytesMax;
   private final ConcurrentMap<Long, LocalTransport> started = new ConcurrentHashMap<>();
   private final Set<Link> cut = ConcurrentHashMap.newKeySet();
-  private final Set<Question> unanswered = ConcurrentHashMap.newKeySet();
+  private final Set<PendingCall> pendingCalls = ConcurrentHashMap.newKeySet();
 
   /** Creates a network with a queue of 16 MiB for each link. */
   public LocalNetwork() {
@@ -58,11 +58,11 @@ public final class LocalNetwork {
   public void cut(long from, long to) {
     Link link = new Link(from, to);
     cut.add(link);
-    unanswered.forEach(
-        question -> {
-          boolean broken = question.link.equals(link) || question.link.equals(new Link(to, from));
+    pendingCalls.forEach(
+        call -> {
+          boolean broken = call.link.equals(link) || call.link.equals(new Link(to, from));
           if (broken) {
-            fail(question, "the link was cut");
+            fail(call, "the link was cut");
           }
         });
   }
@@ -92,7 +92,7 @@ public final class LocalNetwork {
   /**
    * @throws TransportException if another transport of the node is started
    */
-  void enter(long node, LocalTransport transport) {
+  void register(long node, LocalTransport transport) {
     if (started.putIfAbsent(node, transport) != null) {
       throw new TransportException(
           false,
@@ -101,12 +101,12 @@ public final class LocalNetwork {
     }
   }
 
-  void leave(long node, LocalTransport transport) {
+  void unregister(long node, LocalTransport transport) {
     started.remove(node, transport);
-    unanswered.forEach(
-        question -> {
-          if (question.link.from() == node || question.link.to() == node) {
-            fail(question, "a node was closed");
+    pendingCalls.forEach(
+        call -> {
+          if (call.link.from() == node || call.link.to() == node) {
+            fail(call, "a node was closed");
           }
         });
   }
@@ -115,29 +115,31 @@ public final class LocalNetwork {
    * The transport at the end of a link; {@code null} if the link is cut or the node is not started.
    */
   @Nullable LocalTransport reach(long from, long to) {
-    return isWhole(from, to) ? started.get(to) : null;
+    return isConnected(from, to) ? started.get(to) : null;
   }
 
-  boolean isWhole(long from, long to) {
+  boolean isConnected(long from, long to) {
     return !cut.contains(new Link(from, to));
   }
 
-  /** Registers an answer, which fails once the link is cut or a node is closed. */
-  void asked(long from, long to, CompletableFuture<ByteBuffer> answer) {
-    Question question = new Question(new Link(from, to), answer);
-    unanswered.add(question);
-    var unused = answer.whenComplete((given, failure) -> unanswered.remove(question));
+  /**
+   * Tracks a pending call, so that it fails if the link is cut or either node is closed.
+   */
+  void trackCall(long from, long to, CompletableFuture<ByteBuffer> response) {
+    PendingCall call = new PendingCall(new Link(from, to), response);
+    pendingCalls.add(call);
+    var unused = response.whenComplete((given, failure) -> pendingCalls.remove(call));
     if (reach(from, to) == null) {
-      fail(question, "the link was cut");
+      fail(call, "the link was cut");
     }
   }
 
-  private static void fail(Question question, String why) {
-    question.answer.completeExceptionally(
+  private static void fail(PendingCall call, String why) {
+    call.response.completeExceptionally(
         new TransportException(
             true,
             "node %s: %s; it may have processed the request"
-                .formatted(Long.toUnsignedString(question.link.to()), why),
+                .formatted(Long.toUnsignedString(call.link.to()), why),
             null));
   }
 }

@@ -44,15 +44,15 @@ public final class LocalTransport implements Transport {
   private static final int SNAPSHOT_THREADS = 2;
   private static final int CLOSE_SECONDS = 5;
 
-  private record Lost(int group, long node) {}
+  private record Destination(int group, long node) {}
 
   private final LocalNetwork network;
   private final long node;
   private final Inbox inbox;
   private final ThreadPoolExecutor snapshots;
   private final Thread thread;
-  private final Set<Lost> lost = ConcurrentHashMap.newKeySet();
-  private final Set<Lost> uploading = ConcurrentHashMap.newKeySet();
+  private final Set<Destination> lost = ConcurrentHashMap.newKeySet();
+  private final Set<Destination> uploading = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Receiver receiver;
   private volatile boolean closed;
 
@@ -87,7 +87,7 @@ public final class LocalTransport implements Transport {
     }
     this.receiver = receiver;
     try {
-      network.enter(node, this);
+      network.register(node, this);
     } catch (TransportException e) {
       this.receiver = null;
       throw e;
@@ -103,33 +103,33 @@ public final class LocalTransport implements Transport {
   @Override
   public boolean sendStart(int group, long to, StartMessage message, long stamp) {
     requireGroup(group);
-    started();
+    requireStarted();
     LocalTransport target = closed || to == node ? null : network.reach(node, to);
     if (target != null) {
       target.inbox.put(
           () -> {
-            if (network.isWhole(node, to)) {
-              target.started().receiveStart(group, node, message, stamp);
+            if (network.isConnected(node, to)) {
+              target.requireStarted().receiveStart(group, node, message, stamp);
             }
           });
     }
     return true;
   }
 
-  private Receiver started() {
-    Receiver own = receiver;
-    if (own == null) {
+  private Receiver requireStarted() {
+    Receiver current = receiver;
+    if (current == null) {
       throw new IllegalStateException("transport: not started (expected: started)");
     }
-    return own;
+    return current;
   }
 
   private void run() {
-    Receiver own = started();
+    Receiver current = requireStarted();
     try {
       for (Inbox.Waiting next = inbox.take(); next != null; next = inbox.take()) {
         try {
-          handOver(own, next);
+          deliver(current, next);
         } catch (RuntimeException e) {
           log.error("receiver.failed node={}", Long.toUnsignedString(node), e);
           inbox.done(next);
@@ -140,26 +140,26 @@ public final class LocalTransport implements Transport {
     }
   }
 
-  private void handOver(Receiver own, Inbox.Waiting next) {
+  private void deliver(Receiver current, Inbox.Waiting next) {
     Message message = next.message();
     if (message == null) {
       next.task().run();
-    } else if (!network.isWhole(next.from(), node)) {
+    } else if (!network.isConnected(next.from(), node)) {
       inbox.done(next);
       LocalTransport sender = network.reach(next.from(), next.from());
       if (sender != null) {
-        sender.lose(next.group(), node);
+        sender.reportLoss(next.group(), node);
       }
-    } else if (own.receive(next.group(), next.from(), message, next.stamp())) {
+    } else if (current.receive(next.group(), next.from(), message, next.stamp())) {
       inbox.done(next);
     } else {
-      inbox.rest(next);
+      inbox.retryLater(next);
     }
   }
 
-  private void lose(int group, long to) {
-    if (lost.add(new Lost(group, to))) {
-      inbox.put(() -> started().unreachable(group, to));
+  private void reportLoss(int group, long to) {
+    if (lost.add(new Destination(group, to))) {
+      inbox.put(() -> requireStarted().unreachable(group, to));
     }
   }
 
@@ -177,7 +177,7 @@ public final class LocalTransport implements Transport {
   public void send(int group, long to, Message message, long stamp) {
     requireNonNull(message, "message");
     requireGroup(group);
-    started();
+    requireStarted();
     LocalTransport target = closed ? null : network.reach(node, to);
     Inbox.Outcome outcome =
         target == null || to == node
@@ -186,7 +186,7 @@ public final class LocalTransport implements Transport {
     switch (outcome) {
       case FIRST -> lost.removeIf(each -> each.node == to);
       case WAITS -> {}
-      case NO_ROOM -> lose(group, to);
+      case NO_ROOM -> reportLoss(group, to);
     }
   }
 
@@ -210,34 +210,34 @@ public final class LocalTransport implements Transport {
   public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question, long stamp) {
     requireNonNull(question, "question");
     requireGroup(group);
-    started();
+    requireStarted();
     CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
     LocalTransport target = closed || to == node ? null : network.reach(node, to);
-    ByteBuffer asked = question.slice();
+    ByteBuffer request = question.slice();
     Context trace = Context.current();
     if (target == null
-        || !target.inbox.put(trace.wrap(() -> target.answer(group, node, asked, stamp, answer)))) {
+        || !target.inbox.put(trace.wrap(() -> target.answer(group, node, request, stamp, answer)))) {
       answer.completeExceptionally(
           new TransportException(
               false,
               "node %s: it was not reached: retry later".formatted(Long.toUnsignedString(to)),
               null));
     } else {
-      network.asked(node, to, answer);
+      network.trackCall(node, to, answer);
     }
     return answer;
   }
 
   private void answer(
       int group, long from, ByteBuffer question, long stamp, CompletableFuture<ByteBuffer> answer) {
-    CompletableFuture<ByteBuffer> given;
+    CompletableFuture<ByteBuffer> result;
     try {
-      given = started().answer(group, from, question, stamp);
+      result = requireStarted().answer(group, from, question, stamp);
     } catch (RuntimeException e) {
-      given = CompletableFuture.failedFuture(e);
+      result = CompletableFuture.failedFuture(e);
     }
     var unused =
-        given.whenComplete(
+        result.whenComplete(
             (bytes, failure) -> {
               if (failure == null) {
                 answer.complete(bytes);
@@ -263,10 +263,10 @@ public final class LocalTransport implements Transport {
       int group, long to, Message.InstallSnapshot install, SnapshotBytes snapshot) {
     requireNonNull(install, "install");
     requireGroup(group);
-    started();
+    requireStarted();
     CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-    Lost place = new Lost(group, to);
-    if (!uploading.add(place)) {
+    Destination destination = new Destination(group, to);
+    if (!uploading.add(destination)) {
       close(snapshot);
       outcome.complete(false);
       return outcome;
@@ -276,7 +276,7 @@ public final class LocalTransport implements Transport {
           () -> {
             boolean arrived = copy(group, to, install, snapshot);
             close(snapshot);
-            uploading.remove(place);
+            uploading.remove(destination);
             outcome.complete(arrived);
           });
     } catch (RejectedExecutionException closing) {
@@ -290,21 +290,21 @@ public final class LocalTransport implements Transport {
       int group, long to, Message.InstallSnapshot install, SnapshotBytes snapshot) {
     SnapshotSink sink = null;
     try {
-      sink = reached(to).snapshot(group, node, install);
+      sink = requireReachable(to).snapshot(group, node, install);
       for (long offset = sink.resumeAt(); offset < snapshot.size(); ) {
         long length = Math.min(CHUNK_BYTES, snapshot.size() - offset);
         ByteBuffer chunk = ByteBuffer.allocate((int) length);
         if (snapshot.read(chunk, offset) <= 0) {
           throw new EOFException("snapshot: ends at " + offset);
         }
-        reached(to);
+        requireReachable(to);
         sink.write(chunk.flip(), offset);
         offset += chunk.limit();
       }
-      reached(to);
+      requireReachable(to);
       sink.complete();
       sink = null;
-      reached(to);
+      requireReachable(to);
       return true;
     } catch (IOException | RuntimeException e) {
       log.warn(
@@ -319,13 +319,15 @@ public final class LocalTransport implements Transport {
     }
   }
 
-  /** The receiver of another node, if the links to it and back work. */
-  private Receiver reached(long to) throws IOException {
+  /**
+   * Returns the receiver of another node, or throws unless the links in both directions are up.
+   */
+  private Receiver requireReachable(long to) throws IOException {
     LocalTransport target = closed || to == node ? null : network.reach(node, to);
     if (target == null || network.reach(to, node) != this) {
       throw new IOException("not reached");
     }
-    return target.started();
+    return target.requireStarted();
   }
 
   private static void close(SnapshotBytes snapshot) {
@@ -346,7 +348,7 @@ public final class LocalTransport implements Transport {
       return;
     }
     closed = true;
-    network.leave(node, this);
+    network.unregister(node, this);
     inbox.close();
     snapshots.shutdown();
     try {

@@ -55,7 +55,7 @@ class FrameTest {
   }
 
   @Test
-  void many_messages_of_many_groups_come_back_from_a_writer_that_is_used_again() {
+  void messages_of_many_groups_round_trip_through_a_reused_writer() {
     FrameWriter writer = new FrameWriter();
     Seeds.check(
         500,
@@ -66,7 +66,7 @@ class FrameTest {
   }
 
   @Test
-  void damage_anywhere_is_noticed() {
+  void the_checksum_detects_a_flipped_bit_anywhere() {
     Seeds.check(
         500,
         random -> {
@@ -79,7 +79,7 @@ class FrameTest {
   }
 
   @Test
-  void what_does_not_follow_the_format_is_refused_though_its_checksum_holds() {
+  void a_malformed_frame_with_a_valid_checksum_can_only_throw_a_codec_exception() {
     Seeds.check(
         2_000,
         random -> {
@@ -98,7 +98,7 @@ class FrameTest {
   }
 
   @Test
-  void a_frame_of_nothing_or_less_is_refused() {
+  void a_frame_shorter_than_its_checksum_is_rejected() {
     for (int length = 0; length < Integer.BYTES; length++) {
       byte[] few = new byte[length];
       assertThatExceptionOfType(CodecException.class).isThrownBy(() -> read(few));

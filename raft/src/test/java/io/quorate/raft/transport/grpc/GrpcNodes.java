@@ -9,8 +9,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * Nodes on the loopback interface that know each other's ports. The ports are reserved, so nothing
- * else takes that of a closed node, which keeps it when it restarts.
+ * Creates transports on the loopback interface and configures them as each other's peers. Ports are reserved, so a node can restart on the same port.
  */
 final class GrpcNodes {
   static final String HOST = "127.0.0.1";
@@ -18,8 +17,10 @@ final class GrpcNodes {
   private final Map<Long, PeerAddress> addresses = new HashMap<>();
   private final Map<Long, GrpcTransport> transports = new HashMap<>();
 
-  /** So that a slow machine is no failure: what is meant to fail here fails by itself. */
-  static GrpcTransportConfig.Builder patient(GrpcTransportConfig.Builder builder) {
+  /**
+   * Sets long timeouts, so that a slow machine does not fail tests that do not depend on a timeout.
+   */
+  static GrpcTransportConfig.Builder withLongTimeouts(GrpcTransportConfig.Builder builder) {
     Duration minute = Duration.ofMinutes(1);
     return builder.connectTimeout(minute).callTimeout(minute).keepAlive(minute);
   }
@@ -29,7 +30,7 @@ final class GrpcNodes {
         Objects.requireNonNullElseGet(
             addresses.get(node), () -> new PeerAddress(HOST, Ports.reserve()));
     GrpcTransportConfig.Builder builder =
-        patient(GrpcTransportConfig.builder("test", node, bind)).peers(addresses);
+        withLongTimeouts(GrpcTransportConfig.builder("test", node, bind)).peers(addresses);
     return new GrpcTransport(with.apply(builder).build());
   }
 

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who is turned away, and that both sides can tell why. */
+/**
+ * Tests which peers the handshake rejects, and that the reason is reported to them.
+ */
 @Timeout(300)
 @Tag("repeat")
 class GrpcRefusalTest {
@@ -43,7 +45,7 @@ class GrpcRefusalTest {
   private GrpcTransport create(
       String cluster, long node, Map<Long, PeerAddress> peers, int min, int max) {
     GrpcTransportConfig config =
-        GrpcNodes.patient(
+        GrpcNodes.withLongTimeouts(
                 GrpcTransportConfig.builder(cluster, node, new PeerAddress(GrpcNodes.HOST, 0)))
             .peers(peers)
             // The backoff after a refusal never ends. Otherwise a call could race with a reconnect.
@@ -58,7 +60,7 @@ class GrpcRefusalTest {
     return Map.of(node, new PeerAddress(GrpcNodes.HOST, transport.port()));
   }
 
-  private void refused(GrpcTransport by, long node, PeerRefusal refusal) throws Exception {
+  private void assertRefused(GrpcTransport by, long node, PeerRefusal refusal) throws Exception {
     by.send(4, node, new Message.TermIsOver(1));
     assertThat(first.nextLost()).isEqualTo(new Recorder.Lost(4, node));
     assertThat(by.refusedBy(node)).contains(refusal);
@@ -66,13 +68,13 @@ class GrpcRefusalTest {
     // whose delivery is then unknown. Later calls fail during the backoff, with the reason.
     TransportException failure =
         await().until(() -> failure(by, node), each -> !each.mayHaveBeenDelivered());
-    assertThat(failure).hasMessageContaining(refusal.words());
+    assertThat(failure).hasMessageContaining(refusal.description());
     assertThat(second.received).isEmpty();
   }
 
   private static TransportException failure(GrpcTransport by, long node) throws Exception {
     try {
-      by.call(0, node, ByteBuffer.allocate(8)).get(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS);
+      by.call(0, node, ByteBuffer.allocate(8)).get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS);
       throw new AssertionError("answered");
     } catch (ExecutionException e) {
       assertThat(e.getCause()).isInstanceOf(TransportException.class);
@@ -83,7 +85,7 @@ class GrpcRefusalTest {
   @Test
   void a_node_of_another_cluster_is_refused() throws Exception {
     GrpcTransport two = start("theirs", 2, Map.of(), 1, 1, second);
-    refused(start("ours", 1, at(2, two), 1, 1, first), 2, PeerRefusal.OTHER_CLUSTER);
+    assertRefused(start("ours", 1, at(2, two), 1, 1, first), 2, PeerRefusal.OTHER_CLUSTER);
   }
 
   @Test
@@ -92,7 +94,7 @@ class GrpcRefusalTest {
     Lineage.set(two, "abc");
     two.start(second);
     GrpcTransport one = start("c", 1, at(2, two), 1, 2, first);
-    refused(one, 2, PeerRefusal.OTHER_CLUSTER);
+    assertRefused(one, 2, PeerRefusal.OTHER_CLUSTER);
     assertThat(Lineage.ofPeers(create("c", 3, at(1, one), 1, 2))).isEqualTo(Map.of(1L, ""));
 
     GrpcTransport three = create("c", 3, at(2, two), 1, 2);
@@ -106,21 +108,21 @@ class GrpcRefusalTest {
   }
 
   @Test
-  void a_node_that_is_not_the_one_at_the_address_refuses() throws Exception {
+  void a_connection_meant_for_another_node_is_refused() throws Exception {
     GrpcTransport two = start("c", 2, Map.of(), 1, 1, second);
-    refused(start("c", 1, at(3, two), 1, 1, first), 3, PeerRefusal.OTHER_NODE);
+    assertRefused(start("c", 1, at(3, two), 1, 1, first), 3, PeerRefusal.OTHER_NODE);
   }
 
   @Test
   void releases_without_a_common_version_refuse_each_other() throws Exception {
     GrpcTransport two = start("c", 2, Map.of(), 3, 4, second);
-    refused(start("c", 1, at(2, two), 1, 2, first), 2, PeerRefusal.WIRE_VERSION);
+    assertRefused(start("c", 1, at(2, two), 1, 2, first), 2, PeerRefusal.WIRE_VERSION);
     GrpcTransport three = start("c", 3, Map.of(), 1, 2, second);
-    refused(start("c", 1, at(3, three), 3, 4, first), 3, PeerRefusal.WIRE_VERSION);
+    assertRefused(start("c", 1, at(3, three), 3, 4, first), 3, PeerRefusal.WIRE_VERSION);
   }
 
   @Test
-  void releases_with_a_common_version_talk() throws Exception {
+  void releases_with_a_common_version_can_communicate() throws Exception {
     GrpcTransport two = start("c", 2, Map.of(), 1, 2, second);
     GrpcTransport one = start("c", 1, at(2, two), 2, 3, first);
     one.send(0, 2, new Message.TermIsOver(1));
@@ -129,7 +131,7 @@ class GrpcRefusalTest {
   }
 
   @Test
-  void a_node_of_an_older_release_gets_no_news_of_starts_and_is_answered_for() throws Exception {
+  void the_transport_acknowledges_the_start_handshake_on_behalf_of_an_older_peer() throws Exception {
     GrpcTransport two = start("c", 2, Map.of(), 1, 1, second);
     GrpcTransport one = start("c", 1, at(2, two), 1, 2, first);
     one.sendStart(4, 2, new StartMessage.Started(3, 7, 0, 0, false, 0));
@@ -144,7 +146,7 @@ class GrpcRefusalTest {
   }
 
   @Test
-  void a_node_that_moved_is_reached_where_it_is_now() throws Exception {
+  void a_node_that_moved_is_reached_at_its_new_address() throws Exception {
     Recorder elsewhere = new Recorder();
     GrpcTransport old = start("c", 2, Map.of(), 1, 1, second);
     GrpcTransport one = start("c", 1, at(2, old), 1, 1, first);

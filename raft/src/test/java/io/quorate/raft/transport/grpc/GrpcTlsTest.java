@@ -68,16 +68,18 @@ class GrpcTlsTest {
     return transport;
   }
 
-  /** Starts both, asks node 2, and gives the failure; {@code null} if there was an answer. */
-  private @Nullable TransportException asked(@Nullable GrpcTls client, GrpcTls server)
+  /**
+   * Starts both nodes and calls node 2. Returns the failure, or {@code null} if the call succeeded.
+   */
+  private @Nullable TransportException callFailure(@Nullable GrpcTls client, GrpcTls server)
       throws Exception {
     two = start(2, server, second);
-    GrpcTransport asking = start(1, client, first);
-    one = asking;
-    CompletableFuture<ByteBuffer> answer = asking.call(0, 2, ByteBuffer.allocate(8));
+    GrpcTransport caller = start(1, client, first);
+    one = caller;
+    CompletableFuture<ByteBuffer> answer = caller.call(0, 2, ByteBuffer.allocate(8));
     try {
-      answer.get(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS);
-      asking.send(0, 2, new Message.TermIsOver(5));
+      answer.get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      caller.send(0, 2, new Message.TermIsOver(5));
       assertThat(second.next().message()).isEqualTo(new Message.TermIsOver(5));
       return null;
     } catch (ExecutionException e) {
@@ -87,49 +89,49 @@ class GrpcTlsTest {
   }
 
   @Test
-  void nodes_with_certificates_of_their_own_talk() throws Exception {
-    assertThat(asked(tls("one", true), tls("two", true))).isNull();
+  void nodes_with_valid_certificates_can_communicate() throws Exception {
+    assertThat(callFailure(tls("one", true), tls("two", true))).isNull();
     second.received.clear();
   }
 
   @Test
-  void without_mutual_only_the_server_shows_one() throws Exception {
-    // Were it shown, it would be refused.
-    assertThat(asked(tls("stranger", false), tls("two", false))).isNull();
+  void without_mutual_tls_only_the_server_presents_a_certificate() throws Exception {
+    // This client certificate is untrusted, so the call would fail if it were checked.
+    assertThat(callFailure(tls("stranger", false), tls("two", false))).isNull();
   }
 
   @Test
-  void a_client_whose_authority_is_unknown_is_not_let_in() throws Exception {
-    assertThat(asked(tls("stranger", true), tls("two", true))).isNotNull();
+  void a_client_with_an_untrusted_certificate_is_rejected() throws Exception {
+    assertThat(callFailure(tls("stranger", true), tls("two", true))).isNotNull();
   }
 
   @Test
-  void a_client_without_a_certificate_is_not_let_in() throws Exception {
-    assertThat(asked(tls("one", false), tls("two", true))).isNotNull();
+  void a_client_without_a_certificate_is_rejected() throws Exception {
+    assertThat(callFailure(tls("one", false), tls("two", true))).isNotNull();
   }
 
   @Test
-  void a_client_without_tls_is_not_let_in() throws Exception {
-    assertThat(asked(null, tls("two", true))).isNotNull();
+  void a_plaintext_client_is_rejected() throws Exception {
+    assertThat(callFailure(null, tls("two", true))).isNotNull();
   }
 
   @Test
   void a_client_with_the_certificate_of_another_node_is_refused() throws Exception {
-    TransportException failure = asked(tls("two", true), tls("two", true));
+    TransportException failure = callFailure(tls("two", true), tls("two", true));
     assertThat(failure).hasMessageContaining("does not have the node's name");
     assertThat(failure).extracting(TransportException::mayHaveBeenDelivered).isEqualTo(false);
   }
 
   @Test
   void a_client_with_a_certificate_of_another_cluster_is_refused() throws Exception {
-    assertThat(asked(tls("elsewhere", true), tls("two", true)))
+    assertThat(callFailure(tls("elsewhere", true), tls("two", true)))
         .isNotNull()
         .hasMessageContaining("does not have the node's name");
   }
 
   @Test
-  void a_server_with_the_certificate_of_another_node_is_not_talked_to() throws Exception {
-    TransportException failure = asked(tls("one", true), tls("one", true));
+  void a_server_with_the_certificate_of_another_node_is_rejected() throws Exception {
+    TransportException failure = callFailure(tls("one", true), tls("one", true));
     assertThat(failure).extracting(TransportException::mayHaveBeenDelivered).isEqualTo(false);
   }
 
@@ -137,7 +139,9 @@ class GrpcTlsTest {
     Files.write(file, Files.readAllBytes(folder.resolve(by)));
   }
 
-  /** Whether a new connection of node 1 is served. */
+  /**
+   * Returns whether node 2 accepts a new connection from node 1 with the given certificate.
+   */
   private boolean isServed(String certificate) {
     try (GrpcTransport client = start(1, tls(certificate, true), first)) {
       return client
@@ -148,7 +152,7 @@ class GrpcTlsTest {
   }
 
   @Test
-  void replaced_files_hold_for_new_connections_once_they_are_whole(@TempDir Path own)
+  void rotated_files_apply_to_new_connections_once_they_are_valid(@TempDir Path own)
       throws Exception {
     GrpcTls files = GrpcTls.mutual(own.resolve("crt"), own.resolve("key"), own.resolve("trust"));
     replace(files.certificateChain(), "two.crt");
@@ -175,7 +179,7 @@ class GrpcTlsTest {
   }
 
   @Test
-  void the_operator_service_is_for_names_in_the_cluster_and_health_for_all_who_are_trusted()
+  void operator_calls_need_a_cluster_certificate_but_health_checks_accept_any_trusted_one()
       throws Exception {
     GrpcTransport node = start(2, tls("two", true), second);
     two = node;

@@ -18,14 +18,14 @@ class GrpcTransportConfigTest {
   }
 
   @Test
-  void a_table_of_all_nodes_is_one_of_the_others() {
+  void the_local_node_is_removed_from_the_peers() {
     PeerAddress there = new PeerAddress("h", 5);
     Map<Long, PeerAddress> all = Map.of(1L, HERE, 2L, there);
     assertThat(builder().peers(all).build().peers()).isEqualTo(Map.of(2L, there));
   }
 
   @Test
-  void a_value_out_of_bounds_is_refused_by_name() {
+  void out_of_range_values_are_rejected() {
     List<UnaryOperator<GrpcTransportConfig.Builder>> wrong =
         List.of(
             b -> b.frameBytes(1),
@@ -54,7 +54,7 @@ class GrpcTransportConfigTest {
   }
 
   @Test
-  void files_that_are_not_there_are_a_callers_mistake() {
+  void missing_tls_files_are_rejected_as_an_illegal_argument() {
     Path none = Path.of("does-not-exist.pem");
     GrpcTransportConfig config = builder().tls(GrpcTls.mutual(none, none, none)).build();
     assertThatIllegalArgumentException()

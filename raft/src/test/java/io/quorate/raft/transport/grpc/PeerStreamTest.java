@@ -35,14 +35,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Connections that fail, and strangers that do not keep to the format. */
+/**
+ * Tests reconnection after failures, and the handling of clients that violate the protocol.
+ */
 @Timeout(300)
 @Tag("repeat")
 class PeerStreamTest {
   private static final PeerAddress BIND = new PeerAddress(GrpcNodes.HOST, 0);
   private static final Message MESSAGE = new Message.TermIsOver(1);
 
-  /** One that goes on the connection of entries. */
+  /**
+   * A message that is sent on the entries connection rather than the control connection.
+   */
   private static final Message ENTRIES_MESSAGE = new Message.AppendAck(1, 1, 1, 1);
 
   private final AtomicLong nanos = new AtomicLong();
@@ -74,30 +78,32 @@ class PeerStreamTest {
     return new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   }
 
-  /** Sends for a group of its own, and waits until the loss is told. */
-  private void lost(GrpcTransport from, int group) throws Exception {
+  /**
+   * Sends a message and waits until it is reported as lost. Each call needs a new group, because a loss is reported only once per group.
+   */
+  private void sendAndAwaitLoss(GrpcTransport from, int group) throws Exception {
     from.send(group, 2, MESSAGE);
     assertThat(receiver.nextLost()).isEqualTo(new Recorder.Lost(group, 2));
   }
 
   @Test
-  void a_node_that_is_away_is_tried_once_after_each_pause_and_the_pause_grows() throws Exception {
+  void an_unavailable_node_is_retried_with_exponential_backoff() throws Exception {
     try (ServerSocket listener = listener()) {
       Map<Long, PeerAddress> peers =
           Map.of(2L, new PeerAddress(GrpcNodes.HOST, listener.getLocalPort()));
       GrpcTransport one = start(peers, Duration.ofSeconds(30));
       CompletableFuture<Integer> attempts =
-          CompletableFuture.supplyAsync(() -> closedAtOnce(listener));
+          CompletableFuture.supplyAsync(() -> acceptAndClose(listener));
       int group = 0;
-      lost(one, group++);
+      sendAndAwaitLoss(one, group++);
       for (long pause : new long[] {1, 2, 4, 8, 8}) {
         for (int i = 0; i < 20; i++) {
-          lost(one, group++);
+          sendAndAwaitLoss(one, group++);
         }
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(pause) - 1);
-        lost(one, group++);
+        sendAndAwaitLoss(one, group++);
         nanos.incrementAndGet();
-        lost(one, group++);
+        sendAndAwaitLoss(one, group++);
       }
       one.close();
       listener.close();
@@ -105,8 +111,10 @@ class PeerStreamTest {
     }
   }
 
-  /** Ends each connection as soon as it is made; how many there were. */
-  private static int closedAtOnce(ServerSocket listener) {
+  /**
+   * Accepts and immediately closes connections until the listener is closed, and returns their count.
+   */
+  private static int acceptAndClose(ServerSocket listener) {
     int count = 0;
     try {
       while (true) {
@@ -119,16 +127,16 @@ class PeerStreamTest {
   }
 
   @Test
-  void a_node_that_accepts_and_says_nothing_is_given_up() throws Exception {
+  void connecting_times_out_if_the_peer_accepts_but_never_responds() throws Exception {
     try (ServerSocket listener = listener()) {
       Map<Long, PeerAddress> peers =
           Map.of(2L, new PeerAddress(GrpcNodes.HOST, listener.getLocalPort()));
       GrpcTransport one = start(peers, Duration.ofMillis(50));
       FutureTask<Socket> accepted = new FutureTask<>(listener::accept);
       Thread.ofVirtual().start(accepted);
-      // A slow machine may give up before it has connected.
+      // Retry, because on a slow machine an attempt can time out before it has connected.
       for (int group = 0; !accepted.isDone(); group++) {
-        lost(one, group);
+        sendAndAwaitLoss(one, group);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(8));
       }
       try (Socket silent = accepted.get()) {
@@ -139,11 +147,11 @@ class PeerStreamTest {
   }
 
   @Test
-  void a_connection_that_carries_nothing_any_more_is_made_anew() throws Exception {
+  void a_silently_dead_connection_is_replaced() throws Exception {
     Recorder other = new Recorder();
     GrpcTransport two = new GrpcTransport(GrpcTransportConfig.builder("c", 2, BIND).build());
     two.start(other);
-    try (CutLink link = new CutLink(two.port())) {
+    try (PartitionProxy link = new PartitionProxy(two.port())) {
       GrpcTransport one =
           new GrpcTransport(
               GrpcTransportConfig.builder("c", 1, BIND)
@@ -175,7 +183,7 @@ class PeerStreamTest {
   }
 
   @Test
-  void groups_that_used_a_stream_are_told_that_it_broke_though_they_send_nothing_more()
+  void a_broken_stream_is_reported_even_to_groups_that_have_stopped_sending()
       throws Exception {
     Recorder other = new Recorder();
     GrpcTransport two = new GrpcTransport(GrpcTransportConfig.builder("c", 2, BIND).build());
@@ -192,12 +200,12 @@ class PeerStreamTest {
   }
 
   @Test
-  void a_stream_of_damaged_frames_is_ended_and_nothing_of_it_is_handed_over() throws Exception {
+  void a_corrupt_frame_closes_the_stream_and_is_not_delivered() throws Exception {
     GrpcTransport one = start(Map.of(), Duration.ofSeconds(5));
     FrameWriter writer = new FrameWriter();
     writer.add(0, MESSAGE, FrameWriter.bytesOf(MESSAGE));
     byte[] frame = new byte[writer.available()];
-    writer.seal().drainTo(new Into(frame));
+    writer.seal().drainTo(new ArrayOutputStream(frame));
     assertThat(status(one, frame).getCode()).isEqualTo(Status.Code.OK);
     assertThat(receiver.next().message()).isEqualTo(MESSAGE);
     frame[frame.length - 1] ^= 1;
@@ -230,13 +238,13 @@ class PeerStreamTest {
               ended.complete(status);
             }
           },
-          new Handshake("c", 2, 1, 1, false).introduce(1));
+          new Handshake("c", 2, 1, 1, false).requestHeaders(1));
       call.request(2);
       SnapshotMark mark = new SnapshotMark(1, 1, Membership.of(1, 2));
       call.sendMessage(
           SnapshotWire.begin(
               new SnapshotWire.Begin(0, 10, new Message.InstallSnapshot(1, mark, 1))));
-      assertThat(ended.get(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS).getCode())
+      assertThat(ended.get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS).getCode())
           .isEqualTo(Status.Code.DATA_LOSS);
       assertThat(copy.completed).isFalse();
     } finally {
@@ -245,9 +253,9 @@ class PeerStreamTest {
   }
 
   @Test
-  void who_does_not_introduce_itself_is_turned_away() throws Exception {
+  void a_client_with_missing_or_invalid_handshake_headers_is_rejected() throws Exception {
     GrpcTransport one = start(Map.of(), Duration.ofSeconds(5));
-    Metadata good = new Handshake("c", 2, 1, 1, false).introduce(1);
+    Metadata good = new Handshake("c", 2, 1, 1, false).requestHeaders(1);
     assertThat(refusal(one, new Metadata())).isEqualTo(PeerRefusal.MALFORMED);
     for (Metadata.Key<String> key : List.of(Wire.FROM, Wire.TO, Wire.VERSION)) {
       for (String wrong : List.of("0", "-1", "99999999999999999999")) {
@@ -258,7 +266,7 @@ class PeerStreamTest {
         assertThat(refusal(one, headers)).as(key + "=" + wrong).isEqualTo(PeerRefusal.MALFORMED);
       }
     }
-    assertThat(refusal(one, new Handshake("c", 1, 1, 1, false).introduce(1)))
+    assertThat(refusal(one, new Handshake("c", 1, 1, 1, false).requestHeaders(1)))
         .as("says to be the node itself")
         .isEqualTo(PeerRefusal.CERTIFICATE);
   }
@@ -272,17 +280,19 @@ class PeerStreamTest {
 
   private static Status status(GrpcTransport of, byte[] frame) throws Exception {
     CompletableFuture<Status> status = new CompletableFuture<>();
-    Metadata headers = new Handshake("c", 2, 1, 1, false).introduce(1);
+    Metadata headers = new Handshake("c", 2, 1, 1, false).requestHeaders(1);
     stream(of, headers, frame, (end, trailers) -> status.complete(end));
     return status.get();
   }
 
-  private interface End {
+  private interface CloseListener {
     void ended(Status status, Metadata trailers);
   }
 
-  /** Sends one frame as any program could, and waits for how the stream ends. */
-  private static void stream(GrpcTransport of, Metadata headers, byte[] frame, End end)
+  /**
+   * Sends one frame with a plain gRPC client, and waits for the stream to close.
+   */
+  private static void stream(GrpcTransport of, Metadata headers, byte[] frame, CloseListener end)
       throws Exception {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress(GrpcNodes.HOST, of.port()).usePlaintext().build();
@@ -301,17 +311,19 @@ class PeerStreamTest {
       call.request(1);
       call.sendMessage(Outgoing.of(ByteBuffer.wrap(frame)));
       call.halfClose();
-      ended.get(Recorder.PATIENCE_SECONDS, TimeUnit.SECONDS);
+      ended.get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } finally {
       channel.shutdownNow();
     }
   }
 
-  /** Fills an array. */
-  private static final class Into extends OutputStream {
+  /**
+   * An output stream that writes into a given array.
+   */
+  private static final class ArrayOutputStream extends OutputStream {
     private final ByteBuffer target;
 
-    Into(byte[] target) {
+    ArrayOutputStream(byte[] target) {
       this.target = ByteBuffer.wrap(target);
     }
 

@@ -10,7 +10,7 @@ class TokenBucketTest {
   private final TokenBucket bucket = new TokenBucket(1_000, now::get);
 
   @Test
-  void a_caller_waits_as_long_as_its_bytes_last() {
+  void the_delay_is_proportional_to_the_bytes_taken() {
     assertThat(bucket.take(1)).isEqualTo(1_000_000);
     assertThat(bucket.take(2)).isEqualTo(3_000_000);
     now.addAndGet(3_000_000);
@@ -19,7 +19,7 @@ class TokenBucketTest {
   }
 
   @Test
-  void a_pause_is_followed_by_no_burst() {
+  void an_idle_period_does_not_allow_a_burst() {
     now.addAndGet(1_000_000_000);
     assertThat(bucket.take(5)).isEqualTo(5_000_000);
   }

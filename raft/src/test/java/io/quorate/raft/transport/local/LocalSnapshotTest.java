@@ -13,6 +13,6 @@ class LocalSnapshotTest extends SnapshotContract {
 
   @Override
   protected void started(long node, Transport transport) {
-    // The network knows.
+    // A local transport registers itself with the network when it starts.
   }
 }

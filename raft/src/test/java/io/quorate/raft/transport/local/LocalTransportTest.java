@@ -15,6 +15,6 @@ class LocalTransportTest extends TransportContract {
 
   @Override
   protected void started(long node, Transport transport) {
-    // The network knows.
+    // A local transport registers itself with the network when it starts.
   }
 }

@@ -15,12 +15,16 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The disk gives back something else than it was given. */
-class StoreRotTest {
+/**
+ * Tests recovery from corruption on disk (bit rot). A group that may have lost acknowledged entries must start in doubt; see {@link Restored#inDoubt}.
+ */
+class StoreCorruptionTest {
   private static final int SEGMENT_HEADER = 4096;
   private static final int RECORD_HEADER = 48;
 
-  /** Two groups with entries, closed in good order; group 1 has votes, a truncation, a snapshot. */
+  /**
+   * Returns a cleanly closed store with two groups that have entries. Group 1 also has a second vote and a truncation.
+   */
   private static StoreWorld written() {
     StoreWorld world = StoreWorld.opened(1, 2);
     world.hardState(1, 1, 2);
@@ -42,11 +46,11 @@ class StoreRotTest {
   }
 
   private static List<WalRecord> records(StoreWorld world) {
-    StoreWorld look = world.fork(world.disk.copy(), SimDisk::copy);
-    look.openStore();
+    StoreWorld copy = world.fork(world.disk.copy(), SimDisk::copy);
+    copy.openStore();
     List<WalRecord> records = new ArrayList<>();
-    look.store().wal().replay(0, records::add);
-    records.removeIf(each -> each.start() >= look.store().recovery().nextPosition());
+    copy.store().wal().replay(0, records::add);
+    records.removeIf(each -> each.start() >= copy.store().recovery().nextPosition());
     return records;
   }
 
@@ -77,14 +81,16 @@ class StoreRotTest {
     return world.group(group).store().restored();
   }
 
-  /** The same disk once more; what was found stays, the doubt too. */
-  private static StoreWorld again(StoreWorld world) {
+  /**
+   * Closes the store, simulates a power loss, and opens it again.
+   */
+  private static StoreWorld restart(StoreWorld world) {
     world.store().close();
     return open(world, world.disk.afterPowerLoss(Choices.oldest()));
   }
 
   @Test
-  void a_batch_that_is_lost_and_known_by_name_ends_the_log_of_its_group_alone() {
+  void a_corrupt_batch_with_an_intact_header_truncates_only_its_own_group() {
     StoreWorld world = written();
     SimDisk disk = world.disk.copy();
     flipPayload(disk, world, batch(world, 1, 5, 1));
@@ -99,33 +105,33 @@ class StoreRotTest {
   }
 
   @Test
-  void what_lay_behind_a_hole_never_comes_back_and_the_doubt_stays_until_it_is_over() {
+  void entries_after_a_gap_stay_discarded_and_the_in_doubt_flag_persists_until_cleared() {
     StoreWorld world = written();
     SimDisk disk = world.disk.copy();
     flipPayload(disk, world, batch(world, 1, 5, 1));
-    StoreWorld after = again(open(world, disk));
+    StoreWorld after = restart(open(world, disk));
     assertThat(restored(after, 1).log().lastIndex()).isEqualTo(4);
     assertThat(restored(after, 1).inDoubt()).isTrue();
     GroupStore store = after.group(1).store();
     store.append(1, StoreWorld.batch(3, 5, 1, 10));
-    after = again(after);
+    after = restart(after);
     assertThat(restored(after, 1).log().lastIndex()).isEqualTo(5);
     assertThat(restored(after, 1).inDoubt()).isTrue();
     after.group(1).store().doubtOver(1);
-    after = again(after);
+    after = restart(after);
     assertThat(restored(after, 1).log().lastIndex()).isEqualTo(5);
     assertThat(restored(after, 1).inDoubt()).isFalse();
     assertThat(restored(after, 1).boot() / GroupState.BOOT_STEP).isEqualTo(5);
   }
 
   @Test
-  void doubt_that_is_over_stays_over_though_the_hole_is_still_on_the_disk() {
+  void a_cleared_in_doubt_flag_stays_cleared_while_the_corrupt_record_is_on_disk() {
     StoreWorld world = written();
     SimDisk disk = world.disk.copy();
     flipPayload(disk, world, batch(world, 1, 5, 1));
     StoreWorld after = open(world, disk);
     after.group(1).store().doubtOver(1);
-    after = again(after);
+    after = restart(after);
     assertThat(after.store().recovery().lost()).hasSize(1);
     assertThat(restored(after, 1).inDoubt()).isFalse();
     assertThat(restored(after, 1).log().lastIndex()).isEqualTo(4);
@@ -151,7 +157,7 @@ class StoreRotTest {
   }
 
   @Test
-  void a_lost_batch_that_was_truncated_later_is_not_missed() {
+  void a_corrupt_batch_that_was_later_truncated_is_harmless() {
     StoreWorld world = written();
     SimDisk disk = world.disk.copy();
     flipPayload(disk, world, batch(world, 1, 11, 1));
@@ -161,7 +167,7 @@ class StoreRotTest {
   }
 
   @Test
-  void a_lost_record_that_nothing_is_known_of_freezes_the_logs_of_all_groups() {
+  void a_corrupt_record_header_truncates_the_logs_of_all_groups() {
     StoreWorld world = written();
     SimDisk disk = world.disk.copy();
     WalRecord victim = batch(world, 1, 11, 3);
@@ -177,15 +183,15 @@ class StoreRotTest {
       }
       assertThat(restored(after, 1).log().lastIndex()).isEqualTo(10);
       assertThat(restored(after, 2).log().lastIndex()).isEqualTo(7);
-      after = again(after);
+      after = restart(after);
     }
     after.group(1).store().append(1, StoreWorld.batch(3, 11, 4, 10));
-    after = again(after);
+    after = restart(after);
     assertThat(restored(after, 1).log().lastIndex()).as("goes on").isEqualTo(14);
   }
 
   @Test
-  void entries_behind_an_unknown_stretch_are_not_joined_to_those_before_it() {
+  void entries_after_an_unreadable_range_are_not_joined_to_those_before_it() {
     StoreWorld world = written();
     WalRecord truncation =
         records(world).stream()
@@ -198,16 +204,16 @@ class StoreRotTest {
     assertThat(restored(after, 1).log().lastIndex()).isEqualTo(12);
     assertThat(restored(after, 1).log().lastTerm()).as("as it once was").isEqualTo(1);
     assertThat(restored(after, 1).inDoubt()).isTrue();
-    SimDisk named = world.disk.copy();
-    flipPayload(named, world, truncation);
-    StoreWorld whole = open(world, named);
+    SimDisk headerIntact = world.disk.copy();
+    flipPayload(headerIntact, world, truncation);
+    StoreWorld whole = open(world, headerIntact);
     assertThat(restored(whole, 1).inDoubt()).as("a truncation is known by its words").isFalse();
     assertThat(StoreWorld.logOf(whole.group(1))).isEqualTo(world.group(1).log);
   }
 
   @Tag("integration")
   @Test
-  void a_flip_of_any_byte_of_the_log_or_a_slot_loses_no_hard_state_and_tells_no_lie()
+  void corruption_of_any_byte_never_loses_the_hard_state_or_silently_changes_the_log()
       throws Exception {
     StoreWorld world = written();
     int doubts = 0;
@@ -217,12 +223,12 @@ class StoreRotTest {
       int used = name.endsWith(".wal") ? usedBytes(contents) : contents.length;
       for (int at = 0; at < used; at++) {
         if (at >= SEGMENT_HEADER && at % 5 != 0 && contents[at] == contents[at - 1]) {
-          continue; // Inside a payload of equal bytes.
+          continue; // Only sample the bytes within a run of equal ones.
         }
         SimDisk disk = world.disk.copy();
         disk.flip(name, at, at % 8);
         StoreWorld after = open(world, disk);
-        doubts += checkNoLie(world, after) ? 1 : 0;
+        doubts += checkRecoveredState(world, after) ? 1 : 0;
         flips++;
       }
     }
@@ -238,8 +244,10 @@ class StoreRotTest {
     return Math.min(contents.length, used + 64);
   }
 
-  /** Whether any group is in doubt. */
-  private static boolean checkNoLie(StoreWorld world, StoreWorld after) {
+  /**
+   * Checks that each group recovered its hard state, and either its complete log or, if it is in doubt, an earlier version of it. Returns whether any group is in doubt.
+   */
+  private static boolean checkRecoveredState(StoreWorld world, StoreWorld after) {
     boolean doubt = false;
     for (StoreWorld.Group group : after.groups.values()) {
       Restored found = group.store().restored();
@@ -261,7 +269,7 @@ class StoreRotTest {
   }
 
   @Test
-  void a_slot_and_the_log_damaged_at_once_leave_the_vote_in_doubt_for_good() throws Exception {
+  void corruption_of_both_a_slot_and_the_log_leaves_the_vote_permanently_in_doubt() throws Exception {
     StoreWorld world = written();
     WalRecord state = records(world).getLast();
     for (String slot : List.of("hard-state-00001-a", "hard-state-00001-b")) {
@@ -270,17 +278,17 @@ class StoreRotTest {
       disk.flip(slot, 20, 1);
       StoreWorld after = open(world, disk);
       assertThat(after.group(1).store().hardStateInDoubt()).isTrue();
-      assertThat(restored(after, 1).boot()).isGreaterThan(StateVerdict.BOOT_GAP);
+      assertThat(restored(after, 1).boot()).isGreaterThan(HardStateRecovery.BOOT_GAP);
       assertThat(after.group(2).store().hardStateInDoubt()).isFalse();
       after.group(1).store().doubtOver(1);
-      after = again(after);
+      after = restart(after);
       assertThat(after.group(1).store().hardStateInDoubt()).isTrue();
       assertThat(restored(after, 1).inDoubt()).isFalse();
     }
   }
 
   @Test
-  void a_vote_in_the_log_is_known_by_its_words_when_payload_and_slot_are_damaged() {
+  void a_vote_is_recovered_from_the_record_header_when_payload_and_slot_are_corrupt() {
     StoreWorld world = StoreWorld.opened(1);
     world.hardState(1, 1, 2);
     world.append(1, 1, 10);
@@ -302,7 +310,7 @@ class StoreRotTest {
   }
 
   @Test
-  void a_log_that_is_gone_or_has_lost_its_end_is_noticed_by_the_slots() throws Exception {
+  void a_missing_log_is_detected_from_the_slots() throws Exception {
     StoreWorld world = written();
     SimDisk empty = world.disk.copy();
     for (String name : world.segments()) {
@@ -315,19 +323,19 @@ class StoreRotTest {
       assertThat(restored(after, number).hardState()).isEqualTo(world.group(number).hardState);
       assertThat(restored(after, number).boot() / GroupState.BOOT_STEP).isEqualTo(2);
     }
-    assertThat(restored(again(after), 1).inDoubt()).isTrue();
+    assertThat(restored(restart(after), 1).inDoubt()).isTrue();
   }
 
   @Test
-  void a_damaged_slot_is_written_anew_at_the_next_start() {
+  void a_corrupt_slot_is_repaired_at_startup() {
     StoreWorld world = written();
     world.disk.flip("hard-state-00001-a", 9, 1);
-    StoreWorld after = again(open(world, world.disk));
+    StoreWorld after = restart(open(world, world.disk));
     HardStateSlots slots = new HardStateSlots(after.disk, 1);
-    assertThat(catchNothing(slots)).isTrue();
+    assertThat(bothSlotsAreReadable(slots)).isTrue();
   }
 
-  private static boolean catchNothing(HardStateSlots slots) {
+  private static boolean bothSlotsAreReadable(HardStateSlots slots) {
     try {
       slots.read();
       return slots.isComplete();
@@ -337,7 +345,7 @@ class StoreRotTest {
   }
 
   @Test
-  void rot_of_what_was_compacted_is_not_missed() {
+  void corruption_of_compacted_entries_is_harmless() {
     StoreWorld world = StoreWorld.opened(1);
     world.hardState(1, 1, 1);
     for (int i = 0; i < 6; i++) {
@@ -363,7 +371,7 @@ class StoreRotTest {
   }
 
   @Test
-  void a_lost_batch_that_a_snapshot_contains_is_not_missed() {
+  void a_corrupt_batch_that_a_snapshot_covers_is_harmless() {
     StoreWorld world = StoreWorld.opened(1);
     world.hardState(1, 1, 1);
     for (int i = 0; i < 6; i++) {
@@ -379,7 +387,7 @@ class StoreRotTest {
     assertThat(restored(after, 1).snapshot()).isEqualTo(mark);
     assertThat(restored(after, 1).log().baseIndex()).isEqualTo(8);
     assertThat(restored(after, 1).log().lastIndex()).isEqualTo(12);
-    assertThat(restored(again(after), 1).log().lastIndex()).isEqualTo(12);
+    assertThat(restored(restart(after), 1).log().lastIndex()).isEqualTo(12);
   }
 
   @Test
@@ -407,6 +415,6 @@ class StoreRotTest {
     assertThat(restored(none, 1).snapshot().index()).isZero();
     assertThat(restored(none, 1).log().lastIndex()).isZero();
     assertThat(restored(none, 1).inDoubt()).isTrue();
-    assertThat(restored(again(none), 1).log().lastIndex()).isZero();
+    assertThat(restored(restart(none), 1).log().lastIndex()).isZero();
   }
 }
