@@ -4,7 +4,7 @@ import io.quorate.raft.transport.TransportException;
 import java.util.concurrent.CompletionException;
 
 /**
- * The outcome of a proposal that could not be forwarded to the leader, or was not answered by it.
+ * Maps a failure to forward a proposal to its outcome: rejected if the request was certainly not delivered to the leader, and otherwise unknown.
  */
 final class Forwarded {
   private Forwarded() {}

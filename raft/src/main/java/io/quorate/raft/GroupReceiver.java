@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Passes what the transport receives to the groups. */
+/**
+ * Dispatches incoming messages, snapshots and forwarded proposals to their groups.
+ */
 record GroupReceiver(Map<Integer, JoinedGroup> groups, EventLoop loop) implements Receiver {
 
   @Override
@@ -27,8 +29,8 @@ record GroupReceiver(Map<Integer, JoinedGroup> groups, EventLoop loop) implement
   }
 
   @Override
-  public void receiveTogether(Runnable passing) {
-    loop.lend(passing);
+  public void receiveTogether(Runnable deliveries) {
+    loop.lend(deliveries);
   }
 
   @Override
@@ -56,31 +58,31 @@ record GroupReceiver(Map<Integer, JoinedGroup> groups, EventLoop loop) implement
   public SnapshotSink snapshot(int group, long from, Message.InstallSnapshot install) {
     JoinedGroup joined = groups.get(group);
     if (joined == null) {
-      return new Refusing("group %d is not on this node".formatted(group));
+      return new RejectingSink("group %d is not on this node".formatted(group));
     }
     if (!joined.replica().acceptsSnapshotFrom(from)) {
-      return new Refusing("the sender is not known as a leader of group " + group);
+      return new RejectingSink("the sender is not known as a leader of group " + group);
     }
-    return new Installing(joined, from, install, joined.stored().incoming(install));
+    return new InstallingSink(joined, from, install, joined.stored().incoming(install));
   }
 
   @Override
-  public CompletableFuture<ByteBuffer> answer(int group, long from, ByteBuffer question) {
-    return answer(group, from, question, IdentityStamp.ABSENT);
+  public CompletableFuture<ByteBuffer> answer(int group, long from, ByteBuffer request) {
+    return answer(group, from, request, IdentityStamp.ABSENT);
   }
 
   @Override
   public CompletableFuture<ByteBuffer> answer(
-      int group, long from, ByteBuffer question, long stamp) {
+      int group, long from, ByteBuffer request, long stamp) {
     JoinedGroup joined = groups.get(group);
     return joined == null
         ? CompletableFuture.failedFuture(
             new TransportException(false, "group %d is not on this node".formatted(group), null))
-        : joined.node().answer(question, stamp);
+        : joined.node().answer(request, stamp);
   }
 
   /** Stores a snapshot from the leader, then passes its message to the replica. */
-  private record Installing(
+  private record InstallingSink(
       JoinedGroup joined, long from, Message.InstallSnapshot install, SnapshotSink sink)
       implements SnapshotSink {
     @Override
@@ -105,24 +107,24 @@ record GroupReceiver(Map<Integer, JoinedGroup> groups, EventLoop loop) implement
     }
   }
 
-  private record Refusing(String why) implements SnapshotSink {
-    private IOException none() {
+  private record RejectingSink(String why) implements SnapshotSink {
+    private IOException rejection() {
       return new IOException(why);
     }
 
     @Override
     public long resumeAt() throws IOException {
-      throw none();
+      throw rejection();
     }
 
     @Override
     public void write(ByteBuffer bytes, long offset) throws IOException {
-      throw none();
+      throw rejection();
     }
 
     @Override
     public void complete() throws IOException {
-      throw none();
+      throw rejection();
     }
 
     @Override

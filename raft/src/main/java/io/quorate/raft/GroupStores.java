@@ -18,15 +18,19 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/** Opens and deletes what a server's directory holds of each group. Thread-safe. */
+/**
+ * Opens and deletes the stored state of each group in a server's directory. Thread-safe.
+ */
 final class GroupStores {
   private final RaftStore store;
   private final Path directory;
   private final ReentrantLock lock = new ReentrantLock();
   private final Set<Integer> taken = new HashSet<>();
 
-  /** Opened before they were joined; a failure is kept for the one who joins. */
-  private final Map<Integer, Supplier<StoredReplica>> early = new HashMap<>();
+  /**
+   * The groups that are open but not joined. If opening failed, the supplier rethrows the failure when the group is joined.
+   */
+  private final Map<Integer, Supplier<StoredReplica>> preopened = new HashMap<>();
 
   GroupStores(RaftStore store, Path directory) {
     this.store = store;
@@ -37,11 +41,13 @@ final class GroupStores {
     return directory.resolve("snapshots-" + group);
   }
 
-  /** For the node that joins a group. */
+  /**
+   * Returns the stored state of a group that is being joined, opening it if necessary.
+   */
   StoredReplica take(int group, Membership members) {
     lock.lock();
     try {
-      Supplier<StoredReplica> opened = early.remove(group);
+      Supplier<StoredReplica> opened = preopened.remove(group);
       taken.add(group);
       return opened == null ? open(group, members) : opened.get();
     } finally {
@@ -54,7 +60,7 @@ final class GroupStores {
     lock.lock();
     try {
       taken.remove(group);
-      early.put(group, () -> unused);
+      preopened.put(group, () -> unused);
     } finally {
       lock.unlock();
     }
@@ -66,8 +72,7 @@ final class GroupStores {
   }
 
   /**
-   * Opens the groups that were not joined, so that their entries can be moved; returns the bytes of
-   * those of each.
+   * Opens the groups that are not joined, so that the log cleaner can relocate their entries; returns the log size of each in bytes.
    */
   Map<Integer, Long> openUnjoined() {
     lock.lock();
@@ -86,7 +91,7 @@ final class GroupStores {
 
   private long openEarly(int group) {
     try {
-      return early
+      return preopened
           .computeIfAbsent(
               group,
               first -> {
@@ -98,7 +103,7 @@ final class GroupStores {
           .log()
           .bytes();
     } catch (VoteLostException lost) {
-      early.put(
+      preopened.put(
           group,
           () -> {
             throw lost;
@@ -112,7 +117,7 @@ final class GroupStores {
     try {
       store.drop(group, () -> delete(snapshots(directory, group)));
       taken.remove(group);
-      early.remove(group);
+      preopened.remove(group);
     } finally {
       lock.unlock();
     }

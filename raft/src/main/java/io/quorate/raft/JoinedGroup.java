@@ -18,9 +18,12 @@ record JoinedGroup(
     EventLoop apply,
     SnapshotExecutor snapshots,
     Replica replica) {
-  /** Ends the threads of a stopped replica; returns false if one had to be left behind. */
+  /**
+   * Shuts down the threads of a stopped replica; returns false if one had to be abandoned.
+   */
   boolean release(LongSupplier nanosLeft) {
-    // Always a moment: an idle thread need not be given up because another group has used the time.
+    // Always wait briefly, so that an idle thread is not abandoned just because another group used
+    // up the shared timeout.
     boolean isApplied =
         apply.closeWithin(Math.max(nanosLeft.getAsLong(), Duration.ofMillis(20).toNanos()));
     if (!isApplied) {

@@ -12,17 +12,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps quiet groups from pinning the shared log, which is deleted from its oldest end only. A
- * group with few old entries has them rewritten. One with many compacts them; if it cannot, for
- * lack of a quorum or of a snapshot, they are rewritten too.
+ * Keeps idle groups from pinning old segments of the shared log, which can only be deleted from its oldest end.
+ * 
+ * <p>If a group has few entries, they are rewritten at the end of the log. A group with many entries is asked to compact them. If it cannot, because it has no quorum or no snapshot, they are eventually rewritten too.
  */
 final class LogCleaner {
   private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
 
-  /** It looks whenever one such part of a segment was written; entries up to that size are few. */
+  /**
+   * The segment size divided by this value is both the number of bytes written between checks and the size up to which a group's log counts as small.
+   */
   private static final int SEGMENT_PARTS = 16;
 
-  /** Many entries are rewritten only if they pin so many times their size. */
+  /**
+   * A large group is rewritten only if it pins more than this multiple of its own size.
+   */
   private static final int GAIN_MIN = 4;
 
   private final RaftStore store;
@@ -30,9 +34,9 @@ final class LogCleaner {
   private final Map<Integer, JoinedGroup> groups;
   private final long segmentBytes;
   private final Executor background;
-  private long lookedAt;
+  private long checkedPosition;
   private Map<Integer, Long> sizesBefore = Map.of();
-  private volatile boolean isAsked;
+  private volatile boolean isCheckRequested;
   private volatile boolean isCleaning;
 
   LogCleaner(
@@ -46,29 +50,33 @@ final class LogCleaner {
     this.groups = groups;
     this.segmentBytes = segmentBytes;
     this.background = background;
-    lookedAt = store.position();
+    checkedPosition = store.position();
   }
 
-  /** On the consensus thread. */
+  /**
+   * Starts a background cleaning pass if one is due. Called on the consensus thread.
+   */
   void tick() {
-    if (isCleaning || (!isAsked && store.position() - lookedAt < segmentBytes / SEGMENT_PARTS)) {
+    if (isCleaning || (!isCheckRequested && store.position() - checkedPosition < segmentBytes / SEGMENT_PARTS)) {
       return;
     }
-    lookedAt = store.position();
+    checkedPosition = store.position();
     Map<Integer, Long> sizes = new HashMap<>();
     groups.forEach((id, group) -> sizes.put(id, group.replica().logBytes()));
-    long retained = isAsked ? 0 : retainedByBusiest(sizes);
-    boolean isAfterDrop = isAsked;
-    isAsked = false;
+    long retained = isCheckRequested ? 0 : retainedByBusiest(sizes);
+    boolean isAfterDrop = isCheckRequested;
+    isCheckRequested = false;
     if (store.logBytes() > limit(sizes, retained)) {
       isCleaning = true;
       background.execute(() -> clean(sizes, retained, isAfterDrop));
     }
   }
 
-  /** A group was dropped: its records are deleted without waiting for more to be written. */
+  /**
+   * Requests a check at the next tick, so that the space of a dropped group is reclaimed without waiting for further writes.
+   */
   void afterDrop() {
-    isAsked = true;
+    isCheckRequested = true;
   }
 
   private long retainedByBusiest(Map<Integer, Long> sizes) {
@@ -83,7 +91,9 @@ final class LogCleaner {
         .orElse(0L);
   }
 
-  /** How many bytes of the log may lie behind an entry. */
+  /**
+   * Returns the maximum number of bytes of the shared log that a group may pin.
+   */
   private long limit(Map<Integer, Long> sizes, long retained) {
     long live = sizes.values().stream().mapToLong(Long::longValue).sum();
     return Math.max(retained, live + live / 4 + segmentBytes);
@@ -107,7 +117,9 @@ final class LogCleaner {
     }
   }
 
-  /** A drop is how an operator frees a full disk, where no snapshot can be written. */
+  /**
+   * Rewrites small groups using the reserved disk space. Dropping a group must free space even on a full disk, where the other groups cannot write snapshots.
+   */
   private void unpinFromReserve(Map<Integer, Long> sizes) {
     List<Integer> old =
         sizes.keySet().stream().filter(group -> store.pinnedBytes(group) > segmentBytes).toList();

@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Command line tool that declares that a node's directory may lack votes or entries that the node
- * has acknowledged: it was restored from a copy. Nodes notice that by themselves as long as one of
- * them that remembers a later start can be reached; this is for the other cases.
+ * Command line tool that marks a node as having lost data, for example after its directory was restored from a backup. A node detects this automatically if it can reach a peer that recorded one of its later starts; use the tool when no such peer is available.
  *
  * <pre>{@code
  * lost DIRECTORY --group N
@@ -27,7 +25,9 @@ import java.util.List;
 public final class LostDataTool {
   private LostDataTool() {}
 
-  /** Exits with 0 if it is declared, 1 if the directory cannot be used, 2 for wrong usage. */
+  /**
+   * Runs the tool. Exits with 0 on success, 1 if the directory cannot be used, and 2 for invalid arguments.
+   */
   public static void main(String[] arguments) {
     System.exit(run(arguments, System.out, System.err));
   }
@@ -47,10 +47,10 @@ public final class LostDataTool {
     } catch (IllegalArgumentException wrong) {
       return usage.reject(wrong, err);
     }
-    return StoppedNode.change(directory, group, new Declare(group), out, err);
+    return StoppedNode.change(directory, group, new MarkLost(group), out, err);
   }
 
-  private record Declare(int group) implements StoppedNode.Change {
+  private record MarkLost(int group) implements StoppedNode.Change {
     @Override
     public long write(StoredReplica replica) {
       replica.starts(1, replica.restored().starts().lost(true));

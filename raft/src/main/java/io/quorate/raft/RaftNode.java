@@ -99,7 +99,7 @@ public final class RaftNode {
    */
   public void onRoleChange(Consumer<RoleChange> listener) {
     requireNonNull(listener, "listener");
-    runner.listen(change -> runner.machine().execute(() -> tell(listener, change)));
+    runner.listen(change -> runner.machine().execute(() -> notifyListener(listener, change)));
   }
 
   /**
@@ -115,10 +115,10 @@ public final class RaftNode {
     runner.run(
         replica ->
             replica.onLeaderReady(
-                term -> runner.machine().execute(() -> tell(listener::accept, term))));
+                term -> runner.machine().execute(() -> notifyListener(listener::accept, term))));
   }
 
-  private <T> void tell(Consumer<T> listener, T change) {
+  private <T> void notifyListener(Consumer<T> listener, T change) {
     try {
       listener.accept(change);
     } catch (RuntimeException | Error e) {
@@ -141,12 +141,12 @@ public final class RaftNode {
 
   private CompletableFuture<byte[]> submit(byte[] command) {
     ByteBuffer bytes = ByteBuffer.wrap(command);
-    CompletableFuture<byte[]> here = runner.propose(new Proposal(bytes, new CompletableFuture<>()));
+    CompletableFuture<byte[]> local = runner.propose(new Proposal(bytes, new CompletableFuture<>()));
     if (!forwarding) {
-      return here;
+      return local;
     }
     Function<Throwable, CompletableFuture<byte[]>> forward = why -> forward(bytes, why);
-    return here.exceptionallyCompose(telemetry == null ? forward : telemetry.within(forward));
+    return local.exceptionallyCompose(telemetry == null ? forward : telemetry.within(forward));
   }
 
   /**
@@ -182,9 +182,9 @@ public final class RaftNode {
       return CompletableFuture.completedFuture(
           Answers.failed(new RaftException.Refused(Refusal.NOT_LEADER, 0)));
     }
-    CompletableFuture<byte[]> here =
+    CompletableFuture<byte[]> local =
         runner.propose(new Proposal(command, new CompletableFuture<>()));
-    return (telemetry == null ? here : telemetry.forwarded(here))
+    return (telemetry == null ? local : telemetry.forwarded(local))
         .handle(
             (result, why) ->
                 why == null ? Answers.applied(result) : Answers.failed(Forwarded.cause(why)));
@@ -202,9 +202,9 @@ public final class RaftNode {
    */
   public <T> CompletableFuture<T> read(Supplier<T> lookup) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    CompletableFuture<T> told = telemetry == null ? result : telemetry.read(result);
+    CompletableFuture<T> observed = telemetry == null ? result : telemetry.read(result);
     runner.read(new ReadTask<>(requireNonNull(lookup, "lookup"), result));
-    return told;
+    return observed;
   }
 
   /**
@@ -223,9 +223,9 @@ public final class RaftNode {
       throw new IllegalArgumentException("maxAge: " + maxAge + " (expected: >= 0)");
     }
     CompletableFuture<T> result = new CompletableFuture<>();
-    CompletableFuture<T> told = telemetry == null ? result : telemetry.read(result);
+    CompletableFuture<T> observed = telemetry == null ? result : telemetry.read(result);
     runner.run(replica -> replica.staleRead(maxAge, new ReadTask<>(lookup, result)));
-    return told;
+    return observed;
   }
 
   /**

@@ -69,10 +69,14 @@ import org.slf4j.LoggerFactory;
 public final class RaftServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
 
-  /** How long state machines and their snapshots may take to end, all together. */
-  private static final Duration MACHINE_PATIENCE = Duration.ofSeconds(5);
+  /**
+   * The total time that state machines and snapshot writers are given to finish at shutdown.
+   */
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
-  /** More than one, so that a large snapshot does not hold up those of all other groups. */
+  /**
+   * The maximum number of concurrent snapshot writes. More than one, so that a large snapshot does not block all other groups.
+   */
   static final int SNAPSHOT_WRITERS = 2;
 
   private final ServerConfig config;
@@ -93,7 +97,9 @@ public final class RaftServer implements AutoCloseable {
   private final EventLoop slow;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /** Whether the groups that stop now were told to; used on the loop only. */
+  /**
+   * Whether groups are being stopped deliberately, which is not logged as an error. Confined to the event loop.
+   */
   private boolean isStopping;
 
   private RaftServer(
@@ -228,7 +234,7 @@ public final class RaftServer implements AutoCloseable {
     lifecycle.lock();
     try {
       requireOpen();
-      // Commands of one turn are written together, and entries are sent together.
+      // The message size also limits a batch, which must fit into one log record.
       return joinNow(replica.messageBytesWithin(largest), members, machine);
     } finally {
       lifecycle.unlock();
@@ -259,12 +265,12 @@ public final class RaftServer implements AutoCloseable {
         EventLoop.plain("quorate-raft-apply-%d-%d".formatted(config.node(), group), this::failed);
     GroupRunner runner =
         new GroupRunner(loop, ticker, config.inboxBytesMax(), config.proposalBytesMax(), apply);
-    GroupTelemetry watching = telemetry == null ? null : telemetry.group(group, runner);
+    GroupTelemetry metrics = telemetry == null ? null : telemetry.group(group, runner);
     RaftNode node =
-        new RaftNode(group, config.node(), config.forwarding(), runner, transport, watching);
+        new RaftNode(group, config.node(), config.forwarding(), runner, transport, metrics);
     Lanes lanes = new Lanes(runner.lane(), apply, slow);
     CompletableFuture<Replica> started = new CompletableFuture<>();
-    loop.execute(() -> start(replica, stored, opened, lanes, runner, watching, started));
+    loop.execute(() -> start(replica, stored, opened, lanes, runner, metrics, started));
     try {
       var snapshots =
           new SnapshotExecutor(
@@ -285,7 +291,7 @@ public final class RaftServer implements AutoCloseable {
       StateMachine machine,
       Lanes lanes,
       GroupRunner runner,
-      @Nullable GroupTelemetry watching,
+      @Nullable GroupTelemetry metrics,
       CompletableFuture<Replica> started) {
     try {
       Replica replica =
@@ -293,17 +299,17 @@ public final class RaftServer implements AutoCloseable {
               replicaConfig,
               stored.restored(),
               stored,
-              watching == null ? stored : watching.vault(stored),
+              metrics == null ? stored : metrics.vault(stored),
               machine,
               transport,
               lanes,
               ticker,
               new SplittableRandom(new SecureRandom().nextLong()),
-              watching == null ? runner::roleChanged : watching.roles(runner::roleChanged),
+              metrics == null ? runner::roleChanged : metrics.roles(runner::roleChanged),
               why -> stopped(replicaConfig.group(), why));
       runner.start(replica);
-      if (watching != null) {
-        watching.begin(replica);
+      if (metrics != null) {
+        metrics.begin(replica);
       }
       started.complete(replica);
     } catch (RuntimeException | Error e) {
@@ -458,14 +464,14 @@ public final class RaftServer implements AutoCloseable {
   }
 
   private void release(List<JoinedGroup> stopped) {
-    long deadline = ticker.nanos() + MACHINE_PATIENCE.toNanos();
+    long deadline = ticker.nanos() + SHUTDOWN_TIMEOUT.toNanos();
     for (JoinedGroup joined : stopped) {
       if (!joined.release(() -> deadline - ticker.nanos())) {
         LOG.warn(
             "raft.machine.abandoned node={} group={} waited={}",
             config.node(),
             joined.node().group(),
-            MACHINE_PATIENCE);
+            SHUTDOWN_TIMEOUT);
       }
     }
   }

@@ -18,21 +18,19 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Command line tool that recovers a group which has lost its quorum for good: it replaces the
- * group's voters by those that are left (in etcd: {@code --force-new-cluster}).
+ * Command line tool that recovers a group which has permanently lost its quorum: it replaces the group's voters with the surviving nodes (in etcd: {@code --force-new-cluster}).
  *
  * <pre>{@code
  * recover DIRECTORY --group N --force-members 1[,2...]
  * }</pre>
  *
  * <p><b>Unsafe</b>, and a last resort. Entries that were committed but are not in this node's log
- * are lost, even if clients got an answer. If the lost nodes come back, there are two groups (split
+ * are lost, even if they were acknowledged to clients. If the lost nodes come back, there are two groups (split
  * brain). Stop all nodes, run the tool on the one with the most complete log, and start every other
  * named node with an empty directory.
  *
  * <p>The tool appends a configuration with the named voters to this node's log, in a new term. From
- * then on it is a configuration like any other. The node leads at once, without the votes of the
- * others, and takes them in when they are there.
+ * then on it is a configuration like any other. The node becomes leader without the votes of the other nodes, and promotes them to voters once they have started and caught up.
  *
  * @hidden
  */
@@ -96,7 +94,8 @@ public final class RecoverTool {
       long index = restored.log().lastIndex() + 1;
       replica.hardState(1, new HardState(term, 0));
       replica.append(2, new EntryBatch(term, index, new Payload.Configuration(members)));
-      // lost(true) also forgets up to which entry the former leader gave this node no vote.
+      // lost(true) resets the non-voter index (Starts.since), which could keep this node from
+      // campaigning.
       replica.starts(3, restored.starts().lost(true).lost(false).alone(true));
       done =
           "group %d: membership changed from %s to %s (index %d, term %d)%s"

@@ -12,12 +12,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 
-/** What the command line tools change in the directory of a node that is not running. */
+/**
+ * Applies a command line tool's offline change to the data directory of a stopped node.
+ */
 final class StoppedNode {
 
-  /** A change: writes to the replica, in order from number 1. */
+  /**
+   * An offline change, made of writes that are numbered consecutively from 1.
+   */
   interface Change {
-    /** Returns the number of the last write. */
+    /**
+     * Issues the writes, and returns the number of the last one.
+     */
     long write(StoredReplica replica);
 
     /** Describes what was changed, to be printed. */

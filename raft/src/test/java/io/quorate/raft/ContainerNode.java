@@ -50,7 +50,9 @@ final class ContainerNode implements StateMachine {
     new String(in.readAllBytes(), UTF_8).lines().forEach(words::add);
   }
 
-  /** Takes the id of the node. */
+  /**
+   * Starts the node whose id is the only argument.
+   */
   public static void main(String[] arguments) throws IOException {
     long id = Long.parseLong(arguments[0]);
     GrpcTransportConfig transport =

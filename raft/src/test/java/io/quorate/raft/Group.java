@@ -33,14 +33,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
-/** A group of real nodes on real disks in this process, and a list of words as what they share. */
+/**
+ * An in-process group of real servers with real disks, whose replicated state is a list of words.
+ */
 final class Group implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** The longest stall of the JVM or the disk that causes no election in a steady group. */
   private static final Duration STALL_MAX = Duration.ofSeconds(30);
 
-  /** Segments are written in full when they are created: small ones open sooner. */
+  /**
+   * Uses small segments, because preallocating large ones slows down startup.
+   */
   static final RaftStoreConfig STORAGE =
       RaftStoreConfig.defaults()
           .wal(
@@ -49,7 +53,9 @@ final class Group implements AutoCloseable {
                   .queueBytesMax(6 << 20)
                   .recordBytesMax(5 << 20));
 
-  /** Appends words that it does not have yet; answers how many there are. */
+  /**
+   * A state machine that appends each new word and returns the number of words.
+   */
   static final class Words implements StateMachine {
     private final List<String> words = new java.util.concurrent.CopyOnWriteArrayList<>();
 
@@ -167,7 +173,7 @@ final class Group implements AutoCloseable {
     return start(id, members);
   }
 
-  RaftNode start(long id, Membership itsMembers) {
+  RaftNode start(long id, Membership initialMembers) {
     RaftServer server =
         RaftServer.open(
             serverOptions.apply(
@@ -184,7 +190,7 @@ final class Group implements AutoCloseable {
             .heartbeatInterval(Duration.ofMillis(50))
             .diskStallLimit(STALL_MAX)
             .build();
-    RaftNode node = server.join(options.apply(ReplicaConfig.of(core, 0)), itsMembers, machine);
+    RaftNode node = server.join(options.apply(ReplicaConfig.of(core, 0)), initialMembers, machine);
     nodes.put(id, node);
     return node;
   }
@@ -194,12 +200,16 @@ final class Group implements AutoCloseable {
     requireNonNull(servers.remove(id), "server").close();
   }
 
-  /** What a node that was started shares. */
+  /**
+   * Returns the state machine of a node.
+   */
   Words words(long id) {
     return requireNonNull(words.get(id), "words");
   }
 
-  /** A node that runs. */
+  /**
+   * Returns a running node.
+   */
   RaftNode node(long id) {
     return requireNonNull(nodes.get(id), "node");
   }
@@ -225,12 +235,16 @@ final class Group implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** Proposes until it is known to be applied. */
+  /**
+   * Proposes a word, retrying rejections, and returns the number of words.
+   */
   int put(String word) {
     return ByteBuffer.wrap(untilAccepted(() -> get(leader().propose(bytes(word))))).getInt();
   }
 
-  /** Changes the membership, once an earlier change is over. */
+  /**
+   * Changes the membership, retrying while an earlier change is in progress.
+   */
   Membership change(MembershipChange change) {
     return untilAccepted(() -> get(leader().changeMembership(List.of(change))));
   }
@@ -247,21 +261,25 @@ final class Group implements AutoCloseable {
     return word.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Waits for a result; a failure is thrown as what it is. */
+  /**
+   * Waits for a result, and rethrows the unwrapped cause of a failure.
+   */
   static <T> T get(CompletableFuture<T> future) {
     try {
-      return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RuntimeException cause) {
         throw cause;
       }
       throw new IllegalStateException(e.getCause());
     } catch (TimeoutException | InterruptedException e) {
-      throw new IllegalStateException("no result in " + PATIENCE, e);
+      throw new IllegalStateException("no result in " + TIMEOUT, e);
     }
   }
 
-  /** What each node has, once all have the same number of words. */
+  /**
+   * Waits until every running node has {@code count} words, and returns the words of each.
+   */
   Map<Long, List<String>> settled(int count) {
     await(count + " words everywhere")
         .until(() -> nodes.keySet().stream().allMatch(id -> words(id).words().size() == count));

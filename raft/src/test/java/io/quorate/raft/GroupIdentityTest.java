@@ -17,7 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Directories of two groups with equal memberships, and of a group from before identities. */
+/**
+ * Tests that nodes of two groups with the same membership are kept apart, and that an upgraded group acquires an identity.
+ */
 @Timeout(300)
 class GroupIdentityTest {
   private static void awaitOneIdentity(Group group) {

@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Directories that belong to others, are emptied, or are copies. */
+/**
+ * Tests servers whose data directory belongs to another node, was wiped, or was restored from a backup.
+ */
 @Timeout(300)
 final class IdentityTest {
   @TempDir Path root;
@@ -44,7 +46,7 @@ final class IdentityTest {
   }
 
   @Test
-  void a_directory_of_another_node_or_cluster_is_refused_and_stays_as_it_is() throws Exception {
+  void a_directory_of_another_node_or_cluster_is_rejected_and_left_unchanged() throws Exception {
     openAndClose(41, root, grpc("green", 41));
     byte[] identity = Files.readAllBytes(root.resolve("log/identity"));
 
@@ -86,7 +88,7 @@ final class IdentityTest {
 
   @Tag("repeat")
   @Test
-  void a_voter_without_its_directory_is_taken_in_again_and_votes() throws Exception {
+  void a_voter_with_a_wiped_directory_is_readmitted_and_votes() throws Exception {
     try (Group group = Group.of(root, 1, 2, 3)) {
       group.put("a");
       long lost = group.leader().self() % 3 + 1;
@@ -110,7 +112,7 @@ final class IdentityTest {
   }
 
   @Test
-  void after_a_recovery_empty_nodes_are_taken_in() throws Exception {
+  void empty_nodes_become_voters_after_a_forced_recovery() throws Exception {
     try (Group group = Group.of(root, 1, 2, 3)) {
       group.put("a");
       group.settled(1);
@@ -201,10 +203,10 @@ final class IdentityTest {
 
   @Tag("repeat")
   @Test
-  void a_listener_gets_every_role_and_commands_have_their_term() throws Exception {
+  void listeners_receive_role_changes_and_apply_receives_the_term() throws Exception {
     Terms machine = new Terms();
     List<RoleChange> seen = new CopyOnWriteArrayList<>();
-    // It does not lead before there is a listener.
+    // Prevents an election until the listeners are registered.
     ReplicaConfig config = Group.steady(ReplicaConfig.of(CoreConfig.defaults(1), 0));
     try (RaftServer server =
         RaftServer.open(ServerConfig.of(1, root), new LocalNetwork().transport(1))) {

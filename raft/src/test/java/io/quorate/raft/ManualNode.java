@@ -25,13 +25,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The service of the manual. It adds 1 again and again, and appends each sum that it is told, with
- * the time, to the file {@code acks}.
+ * The example service of the operations manual. It increments a replicated counter in a loop, and appends each acknowledged total with a timestamp to the file {@code acks}.
  */
 final class ManualNode {
   private ManualNode() {}
 
-  /** Full while its directory has a file {@code ballast}, slow while it has one {@code slow}. */
+  /**
+   * A disk that is full while the file {@code ballast} exists, and slow while the file {@code slow} exists.
+   */
   private record FaultyDisk(Disk disk, Path directory) implements ForwardingDisk {
     @Override
     public long usableBytes() throws IOException {
@@ -44,26 +45,28 @@ final class ManualNode {
     }
   }
 
-  private record SlowFile(DiskFile file, Path sign) implements ForwardingDisk.ForwardingFile {
+  private record SlowFile(DiskFile file, Path marker) implements ForwardingDisk.ForwardingFile {
     @Override
     public void force() throws IOException {
-      LockSupport.parkNanos(Files.exists(sign) ? 100_000_000 : 0);
+      LockSupport.parkNanos(Files.exists(marker) ? 100_000_000 : 0);
       file.force();
     }
   }
 
-  /** Takes the process id of its shell, its own id, and the addresses of all nodes from 1 on. */
+  /**
+   * Starts a node. The arguments are the pid of the parent shell, the node's id, and the addresses of all nodes in id order.
+   */
   public static void main(String[] arguments) throws IOException {
     ProcessHandle shell = ProcessHandle.of(Long.parseLong(arguments[0])).orElseThrow();
     int self = Integer.parseInt(arguments[1]);
-    Map<Long, PeerAddress> founders = new HashMap<>();
+    Map<Long, PeerAddress> initialPeers = new HashMap<>();
     for (int id = 1; id <= 3 && self <= 3; id++) {
-      founders.put((long) id, PeerAddress.parse(arguments[1 + id]));
+      initialPeers.put((long) id, PeerAddress.parse(arguments[1 + id]));
     }
     GrpcTransport transport =
         new GrpcTransport(
             GrpcTransportConfig.builder("counters", self, PeerAddress.parse(arguments[1 + self]))
-                .peers(founders)
+                .peers(initialPeers)
                 .tls(
                     GrpcTls.mutual(
                         Path.of(self + ".pem"), Path.of(self + ".key"), Path.of("ca.pem")))
@@ -86,7 +89,7 @@ final class ManualNode {
     Runtime.getRuntime().addShutdownHook(new Thread(server::close));
     Files.writeString(Path.of("up-" + self), "");
     while (shell.isAlive()) {
-      var unused = node.propose(new byte[1_000]); // Adds nothing, and fills the log.
+      var unused = node.propose(new byte[1_000]); // Grows the log without changing the counter.
       byte[] sum =
           node.propose(Counter.bytes(1))
               .orTimeout(1, TimeUnit.SECONDS)

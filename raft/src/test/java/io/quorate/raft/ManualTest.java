@@ -53,7 +53,9 @@ final class ManualTest {
     return Ports.reserve(NODES).stream().map(port -> "127.0.0.1:" + port).toList();
   }
 
-  /** The JVM archives classes from jars only. */
+  /**
+   * Packs the class path into jars, because class data sharing does not support directories.
+   */
   private String classPathOfJars() {
     List<String> jars = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(":", -1)) {
@@ -71,7 +73,7 @@ final class ManualTest {
 
   @Test
   @Timeout(1300)
-  void every_procedure_works_and_loses_nothing_that_it_does_not_say() throws Exception {
+  void every_procedure_works_without_undocumented_data_loss() throws Exception {
     assertThat(Installed.command("openssl", "version").runSuccessfully())
         .containsPattern("^OpenSSL [3-9]");
     Files.writeString(directory.resolve("manual"), script());
@@ -97,7 +99,9 @@ final class ManualTest {
     check(Files.readString(directory.resolve("acks")));
   }
 
-  /** What the nodes have logged: the directory is gone when somebody reads of a failure. */
+  /**
+   * Returns the nodes' logs for a failure message, since the temporary directory is deleted after the test.
+   */
   private String logs() throws IOException {
     StringBuilder logs = new StringBuilder();
     for (int node = 1; node <= NODES; node++) {
@@ -109,7 +113,9 @@ final class ManualTest {
     return logs.toString();
   }
 
-  /** If an acknowledged command were lost, its sum would be told a second time. */
+  /**
+   * Checks that no total was acknowledged twice, which would reveal a lost write.
+   */
   private static void check(String acks) {
     TreeSet<Long> sums = new TreeSet<>();
     long lastMillis = Long.MAX_VALUE;

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a process takes at most, said before and held while everything that can be full is. */
+/**
+ * Tests the computed memory bound, and that an overloaded process stays within it.
+ */
 class MemoryCeilingTest {
   private static final long MIB = 1 << 20;
 
@@ -36,7 +38,7 @@ class MemoryCeilingTest {
   @Tag("long")
   @Test
   @Timeout(300)
-  void a_leader_under_full_load_stays_under_its_ceiling_while_a_follower_stands_still()
+  void an_overloaded_leader_stays_under_its_ceiling_while_a_follower_is_paused()
       throws Exception {
     List<Integer> ports = Ports.reserve(3);
     try (ProcessGroup nodes = ProcessGroup.guarded()) {
@@ -57,7 +59,7 @@ class MemoryCeilingTest {
   }
 
   @Test
-  void the_ceiling_is_the_sum_of_what_may_wait() {
+  void the_ceiling_is_the_sum_of_the_queue_and_buffer_limits() {
     ReplicaConfig replica = ReplicaConfig.of(CoreConfig.defaults(1), 0);
     ServerConfig server = ServerConfig.of(1, directory);
     RaftStoreConfig store = RaftStoreConfig.defaults();

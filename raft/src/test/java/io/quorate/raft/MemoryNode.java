@@ -33,8 +33,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One of three nodes as a process with small limits, whose first puts on itself more load than it
- * can take, and measures what it keeps meanwhile.
+ * A node process with small memory limits for {@link MemoryCeilingTest}. Node 1 overloads itself with proposals and measures its retained memory.
  */
 final class MemoryNode {
   static final int HEAP_MIB_MAX = 192;
@@ -42,9 +41,11 @@ final class MemoryNode {
   private static final int MIB = 1 << 20;
   private static final int COMMAND_BYTES = 16 << 10;
   private static final int COMMANDS = 8 << 10;
-  private static final int LOOK_EVERY = 256;
+  private static final int SAMPLE_EVERY = 256;
 
-  /** Counts, so that nothing it keeps is measured. */
+  /**
+   * A state machine that only counts commands, so that it does not affect the measurement.
+   */
   private static final class Applied implements StateMachine {
     final AtomicLong count = new AtomicLong();
 
@@ -67,13 +68,12 @@ final class MemoryNode {
   }
 
   /**
-   * What the leader found.
-   *
-   * @param ceilingBytes what its configuration allows
-   * @param bytesAtRest heap and direct memory before the load
-   * @param bytesMax the most while it lasted
-   * @param applied commands
-   * @param refused proposals there was no room for
+   * The leader's measurements.
+   * @param ceilingBytes the bound computed from its configuration
+   * @param bytesAtRest the heap and direct memory in use before the load
+   * @param bytesMax the peak usage under load
+   * @param applied the number of applied commands
+   * @param refused how often the load backed off after a rejection
    */
   record Report(long ceilingBytes, long bytesAtRest, long bytesMax, long applied, long refused) {
     static Report parse(String line) {
@@ -157,10 +157,12 @@ final class MemoryNode {
     return node.role().role() == Role.LEADER && machine.count.get() > 0;
   }
 
-  /** Proposes without waiting for answers; after a refusal, until something was applied. */
+  /**
+   * Proposes asynchronously as fast as possible, backing off after a rejection until a command is applied.
+   */
   private Report load() throws InterruptedException {
     long atRest = usedBytes();
-    long most = atRest;
+    long peak = atRest;
     long before = machine.count.get();
     Semaphore applied = new Semaphore(0);
     AtomicBoolean full = new AtomicBoolean();
@@ -181,14 +183,16 @@ final class MemoryNode {
         applied.drainPermits();
         applied.tryAcquire(1, TimeUnit.SECONDS);
       }
-      if (proposed % LOOK_EVERY == 0) {
-        most = Math.max(most, usedBytes());
+      if (proposed % SAMPLE_EVERY == 0) {
+        peak = Math.max(peak, usedBytes());
       }
     }
-    return new Report(ceilingBytes, atRest, most, machine.count.get(), refused);
+    return new Report(ceilingBytes, atRest, peak, machine.count.get(), refused);
   }
 
-  /** What is kept: heap after a collection, and memory outside of it. */
+  /**
+   * Returns the heap usage after a garbage collection, plus the direct memory in use.
+   */
   private static long usedBytes() {
     System.gc();
     long direct = Math.max(0, PlatformDependent.usedDirectMemory());

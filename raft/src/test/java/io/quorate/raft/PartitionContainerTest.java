@@ -68,7 +68,7 @@ final class PartitionContainerTest {
     connect(leader);
     awaitResponse(leader, "/add?rejoined", "added");
     for (GenericContainer<?> node : nodes) {
-      // Whether "isolated" is among them is open: its caller got no outcome.
+      // The outcome of adding "isolated" is unknown, so it may or may not be present.
       assertThat(awaitResponse(node, "/words", "["))
           .contains("before", "during", "rejoined")
           .isEqualTo(awaitResponse(leader, "/words", "["));

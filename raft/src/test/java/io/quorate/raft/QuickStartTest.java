@@ -41,11 +41,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The code of the chapter. */
+/**
+ * Runs the code examples of the Raft documentation.
+ */
 @Timeout(300)
 @Tag("integration")
 final class QuickStartTest {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   @TempDir Path directory;
 
@@ -160,7 +162,7 @@ final class QuickStartTest {
         servers.add(start(id, here, nodes, directory.resolve("node-" + id)));
       }
       RaftNode node = nodeOf(servers.getLast());
-      assertThat(node.read(() -> "there is a leader").get(PATIENCE_SECONDS, SECONDS)).isNotNull();
+      assertThat(node.read(() -> "there is a leader").get(TIMEOUT_SECONDS, SECONDS)).isNotNull();
       assertThat(add(node, 7)).isEqualTo("the total is 7");
     } finally {
       servers.forEach(RaftServer::close);
@@ -175,13 +177,13 @@ final class QuickStartTest {
   void a_command_of_a_session_is_applied_once() throws Exception {
     try (Timers timers = Timers.system("test");
         RaftServer server = onASmallMachine(1, directory, new LocalNetwork())) {
-      byte[] total = addOnce(nodeOf(server), timers, 5).get(PATIENCE_SECONDS, SECONDS);
+      byte[] total = addOnce(nodeOf(server), timers, 5).get(TIMEOUT_SECONDS, SECONDS);
       assertThat(ByteBuffer.wrap(total).getLong()).isEqualTo(5);
     }
   }
 
   @Test
-  void a_group_keeps_the_log_of_coordinators() throws Exception {
+  void a_group_hosts_a_transaction_log() throws Exception {
     ReplicaConfig replica = ReplicaConfig.of(CoreConfig.defaults(1), 0);
     try (RaftServer server = open(1, new LocalNetwork());
         TransactionLog log = openLog(server, replica, Membership.of(1))) {
@@ -190,7 +192,7 @@ final class QuickStartTest {
   }
 
   @Test
-  void what_cannot_be_done_is_refused_with_the_reason() throws Exception {
+  void a_proposal_without_a_leader_is_rejected_with_the_reason() throws Exception {
     LocalNetwork network = new LocalNetwork();
     ServerConfig config = ServerConfig.of(1, directory);
     try (RaftServer server = RaftServer.open(config, network.transport(1))) {
@@ -209,15 +211,15 @@ final class QuickStartTest {
       RaftNode leader =
           first.join(ReplicaConfig.of(CoreConfig.defaults(1), 0), Membership.of(1), new Counter());
       second.join(ReplicaConfig.of(CoreConfig.defaults(2), 0), Membership.NONE, new Counter());
-      assertThat(leader.read(() -> "there is a leader").get(PATIENCE_SECONDS, SECONDS)).isNotNull();
+      assertThat(leader.read(() -> "there is a leader").get(TIMEOUT_SECONDS, SECONDS)).isNotNull();
       Membership learning =
           leader
               .changeMembership(List.of(new MembershipChange.Join(2)))
-              .get(PATIENCE_SECONDS, SECONDS);
+              .get(TIMEOUT_SECONDS, SECONDS);
       assertThat(learning.voters().contains(2)).isFalse();
       await()
           .until(
-              () -> leader.status().get(PATIENCE_SECONDS, SECONDS).membership(),
+              () -> leader.status().get(TIMEOUT_SECONDS, SECONDS).membership(),
               Membership.of(1, 2)::equals);
     }
   }
@@ -234,10 +236,10 @@ final class QuickStartTest {
     try (RaftServer server = open(1, network)) {
       RaftNode node =
           server.join(ReplicaConfig.of(CoreConfig.defaults(1), 0), Membership.of(1), new Counter());
-      assertThat(node.read(() -> "there is a leader").get(PATIENCE_SECONDS, SECONDS)).isNotNull();
+      assertThat(node.read(() -> "there is a leader").get(TIMEOUT_SECONDS, SECONDS)).isNotNull();
       assertThat(add(node, 30)).isEqualTo("the total is 30");
       node.snapshot();
-      await().until(() -> node.status().get(PATIENCE_SECONDS, SECONDS).snapshot().index() > 0);
+      await().until(() -> node.status().get(TIMEOUT_SECONDS, SECONDS).snapshot().index() > 0);
     }
     Path copy = Files.createDirectories(directory.resolve("copy/snapshots-0"));
     try (Stream<Path> files = Files.list(snapshots)) {
@@ -250,7 +252,7 @@ final class QuickStartTest {
     try (RaftServer server = RaftServer.open(config, network.transport(1))) {
       RaftNode node =
           server.join(ReplicaConfig.of(CoreConfig.defaults(1), 0), Membership.of(1), counter);
-      assertThat(node.read(counter::total).get(PATIENCE_SECONDS, SECONDS)).isEqualTo(30);
+      assertThat(node.read(counter::total).get(TIMEOUT_SECONDS, SECONDS)).isEqualTo(30);
     }
   }
 }

@@ -29,13 +29,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes, threads and disks in one process. */
+/**
+ * Tests servers with real threads and disks in one process.
+ */
 @Tag("repeat")
 class RaftServerTest {
   @TempDir Path directory;
 
   @Test
-  void what_is_proposed_is_applied_everywhere_in_one_order() {
+  void proposals_are_applied_in_the_same_order_on_all_nodes() {
     try (Group group = Group.steady(directory)) {
       List<CompletableFuture<byte[]>> results = new ArrayList<>();
       RaftNode leader = group.leader();
@@ -50,7 +52,7 @@ class RaftServerTest {
   }
 
   @Test
-  void a_follower_sends_proposals_on_and_reads_what_was_acknowledged() {
+  void a_follower_forwards_proposals_and_reads_acknowledged_writes() {
     try (Group group = Group.steady(directory)) {
       RaftNode follower = group.follower();
       await("a known leader").until(() -> follower.role().leader() != 0);
@@ -81,7 +83,7 @@ class RaftServerTest {
   }
 
   @Test
-  void all_that_was_acknowledged_is_there_after_all_nodes_were_started_again() {
+  void acknowledged_writes_survive_a_restart_of_all_nodes() {
     try (Group group = Group.of(directory, 1, 2, 3)) {
       for (int i = 0; i < 50; i++) {
         group.put("word " + i);
@@ -98,7 +100,7 @@ class RaftServerTest {
   }
 
   @Test
-  void another_node_leads_when_the_leader_is_gone_and_it_catches_up_when_it_is_back() {
+  void a_stopped_leader_is_replaced_and_catches_up_after_its_restart() {
     try (Group group = Group.of(directory, 1, 2, 3)) {
       group.put("a");
       long gone = group.leader().self();
@@ -112,7 +114,7 @@ class RaftServerTest {
   }
 
   @Test
-  void a_leader_that_is_cut_off_steps_down_and_its_proposal_is_not_told_done() {
+  void a_partitioned_leader_steps_down_and_its_proposal_is_superseded() {
     try (Group group = Group.of(directory, 1, 2, 3)) {
       group.put("a");
       Stranded stranded =
@@ -176,7 +178,7 @@ class RaftServerTest {
   }
 
   @Test
-  void leadership_goes_where_it_is_sent() {
+  void the_target_of_a_transfer_becomes_leader() {
     try (Group group = Group.steady(directory)) {
       group.put("a");
       long to = group.follower().self();
@@ -188,7 +190,7 @@ class RaftServerTest {
   }
 
   @Test
-  void a_server_that_is_closed_hands_over_first() {
+  void closing_a_server_transfers_leadership_first() {
     try (Group group =
         Group.steady(
             directory,
@@ -207,7 +209,7 @@ class RaftServerTest {
   }
 
   @Test
-  void a_state_machine_that_throws_stops_its_node_and_says_so() {
+  void an_exception_from_the_state_machine_stops_the_node() {
     StateMachine broken =
         new StateMachine() {
           @Override
@@ -236,7 +238,7 @@ class RaftServerTest {
   }
 
   @Test
-  void status_tells_how_far_the_state_machine_is() {
+  void the_status_reports_the_applied_index() {
     CountDownLatch gate = new CountDownLatch(1);
     StateMachine slow = slow(gate);
     try (RaftServer server =
@@ -255,7 +257,7 @@ class RaftServerTest {
   }
 
   @Test
-  void commands_are_written_although_those_before_take_long_to_apply() {
+  void a_slow_state_machine_does_not_block_later_appends() {
     CountDownLatch gate = new CountDownLatch(1);
     CountDownLatch queued = new CountDownLatch(1);
     try (RaftServer server =
@@ -288,9 +290,11 @@ class RaftServerTest {
     return node;
   }
 
-  /** Everything that is proposed until the gate opens is then handled in one turn. */
+  /**
+   * Blocks the consensus thread until the gate opens, so that all proposals made in the meantime are handled in one turn.
+   */
   private static void blockConsensusThread(RaftNode node, CountDownLatch gate) {
-    node.trace(event -> opened(gate)); // The sink gets the initial state immediately.
+    node.trace(event -> awaitGate(gate)); // The sink gets the initial state immediately.
   }
 
   /** Applies nothing until the gate is open. */
@@ -298,7 +302,7 @@ class RaftServerTest {
     return new StateMachine() {
       @Override
       public byte[] apply(long index, ByteBuffer command) {
-        return opened(gate);
+        return awaitGate(gate);
       }
 
       @Override
@@ -311,7 +315,7 @@ class RaftServerTest {
     };
   }
 
-  private static byte[] opened(CountDownLatch gate) {
+  private static byte[] awaitGate(CountDownLatch gate) {
     try {
       gate.await();
     } catch (InterruptedException e) {
@@ -357,7 +361,7 @@ class RaftServerTest {
   }
 
   @Test
-  void what_a_node_does_is_told_under_the_names_of_etcd() {
+  void trace_events_use_the_names_of_etcd() {
     try (Group group = Group.steady(directory)) {
       RaftNode leader = group.leader();
       ConcurrentLinkedQueue<TraceEvent> events = new ConcurrentLinkedQueue<>();

@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real groups, measured by a real SDK. */
+/**
+ * Tests the spans and metrics of running groups with the OpenTelemetry SDK.
+ */
 @Tag("repeat")
 class RaftTelemetryTest {
   @TempDir Path directory;
@@ -59,7 +61,9 @@ class RaftTelemetryTest {
 
   // #endregion
 
-  /** Snapshots come often and leave nothing of the log, so that a new node has to get one. */
+  /**
+   * Configures frequent snapshots and no log retention, so that a new node needs a snapshot.
+   */
   private static ReplicaConfig withoutTail(ReplicaConfig config) {
     CoreConfig core =
         CoreConfig.builder(config.core().self())
@@ -87,8 +91,10 @@ class RaftTelemetryTest {
     return of(node).toBuilder().put(RaftAttributes.OUTCOME, "done").build();
   }
 
-  /** Proposes within a span that is ended then; returns it. */
-  private Span within(RaftNode node, byte[] command, boolean succeeds) {
+  /**
+   * Proposes a command within a new parent span, and returns that span.
+   */
+  private Span proposeInSpan(RaftNode node, byte[] command, boolean succeeds) {
     Span caller = exported.sdk.getTracer("test").spanBuilder("POST /words").startSpan();
     CompletableFuture<byte[]> result =
         Context.root().with(caller).wrapSupplier(() -> node.propose(command)).get();
@@ -105,7 +111,7 @@ class RaftTelemetryTest {
     try (Group group = group(server -> server)) {
       group.put("no span");
       RaftNode leader = group.leader();
-      Span caller = within(leader, Group.bytes("a"), true);
+      Span caller = proposeInSpan(leader, Group.bytes("a"), true);
       assertThat(exported.spans()).hasSize(1);
       SpanData span = exported.spans().getFirst();
       assertThat(span.getName()).isEqualTo("raft propose");
@@ -123,7 +129,7 @@ class RaftTelemetryTest {
       RaftNode leader = group.leader();
       RaftNode follower = group.follower();
       await("a known leader").until(() -> follower.role().leader() == leader.self());
-      Span caller = within(follower, Group.bytes("b"), true);
+      Span caller = proposeInSpan(follower, Group.bytes("b"), true);
       assertThat(exported.spans()).hasSize(3);
       SpanData there = exported.spans().get(0);
       SpanData call = exported.spans().get(1);
@@ -150,13 +156,13 @@ class RaftTelemetryTest {
   }
 
   @Test
-  void a_refusal_is_counted_by_reason_and_an_error_on_its_span() {
+  void a_rejection_is_counted_by_reason_and_marks_its_span_as_failed() {
     try (Group group = group(server -> server.forwarding(false))) {
       group.put("a");
       RaftNode leader = group.leader();
       RaftNode follower = group.follower();
-      within(leader, new byte[(4 << 20) + 1], false);
-      within(follower, Group.bytes("b"), false);
+      proposeInSpan(leader, new byte[(4 << 20) + 1], false);
+      proposeInSpan(follower, Group.bytes("b"), false);
       SpanData span = exported.spans().getFirst();
       assertThat(span.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);
       assertThat(span.getStatus().getDescription()).contains("TOO_LARGE");
@@ -169,7 +175,7 @@ class RaftTelemetryTest {
   }
 
   @Test
-  void what_a_future_fails_with_is_the_same_as_without() {
+  void telemetry_does_not_wrap_the_exception_of_a_failed_proposal() {
     try (Group group = group(server -> server.forwarding(false))) {
       group.put("a");
       AtomicReference<Throwable> seen = new AtomicReference<>();

@@ -14,7 +14,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A quorum that is lost for good. */
+/**
+ * Tests forced recovery after a permanent loss of quorum.
+ */
 class RecoverToolTest {
   @TempDir Path directory;
 
@@ -29,7 +31,7 @@ class RecoverToolTest {
   }
 
   @Test
-  void the_node_that_is_left_goes_on_alone_and_takes_in_others() {
+  void the_surviving_node_becomes_leader_and_accepts_new_members() {
     try (Group group = Group.of(directory, 1, 2, 3)) {
       for (int i = 0; i < 20; i++) {
         group.put("word " + i);
@@ -58,10 +60,10 @@ class RecoverToolTest {
   }
 
   /**
-   * It was told that it had no vote up to an entry that it had not got yet when the others died.
+   * The node's log had not yet reached its non-voter index ({@link Starts#since}) when the other nodes failed.
    */
   @Test
-  void a_node_that_was_being_taken_in_again_can_go_on_alone() {
+  void a_node_can_be_recovered_in_the_middle_of_its_readmission() {
     try (Group group = Group.of(directory, 1, 2, 3)) {
       group.put("a");
       group.settled(1);
@@ -93,7 +95,7 @@ class RecoverToolTest {
   }
 
   @Test
-  void what_makes_no_sense_changes_nothing() {
+  void invalid_arguments_leave_the_directory_unchanged() {
     try (Group group = Group.of(directory, 1)) {
       group.put("a");
       group.stop(1);

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node goes on running after it was removed from its group. */
+/**
+ * Tests a node that keeps running after it was removed from its group.
+ */
 @Timeout(300)
 @Tag("integration")
 final class RemovalTest {
@@ -26,7 +28,7 @@ final class RemovalTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"follower", "leader", "learner", "stopped"})
-  void it_refuses_its_callers_until_it_is_added_again(String kind) {
+  void a_removed_node_rejects_calls_until_it_is_added_again(String kind) {
     try (Group group = Group.of(root, 1, 2, 3)) {
       group.put("first");
       group.settled(1);

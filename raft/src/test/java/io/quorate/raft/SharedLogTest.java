@@ -31,7 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Groups that share a server's log: quiet ones, dropped ones, and those whose code hangs. */
+/**
+ * Tests idle, dropped and blocked groups that share the log of one server.
+ */
 @Timeout(300)
 final class SharedLogTest {
   private static final int RETAINED = 2 << 20;
@@ -41,7 +43,7 @@ final class SharedLogTest {
   @TempDir Path root;
 
   /** A counter whose snapshots are written by the test. */
-  private record Viewed(Counter counter, StateMachine.View snapshot) implements StateMachine {
+  private record CustomSnapshot(Counter counter, StateMachine.View snapshot) implements StateMachine {
     @Override
     public byte[] apply(long index, ByteBuffer command) {
       return counter.apply(index, command);
@@ -94,7 +96,7 @@ final class SharedLogTest {
   @Tag("integration")
   @ParameterizedTest
   @CsvSource({"joined,0", "joined,900000", "failing,900000", "unjoined,0", "unjoined,900000"})
-  void a_quiet_group_pins_nothing_and_keeps_its_state(String kind, int bytes) {
+  void an_idle_group_does_not_pin_the_log_and_keeps_its_state(String kind, int bytes) {
     try (RaftServer server = open()) {
       RaftNode quiet = join(server, 1, new Counter());
       assertThat(add(quiet, 7)).isEqualTo(7);
@@ -107,7 +109,7 @@ final class SharedLogTest {
             1,
             kind.equals("joined")
                 ? new Counter()
-                : new Viewed(
+                : new CustomSnapshot(
                     new Counter(),
                     out -> {
                       throw new IOException("no snapshots");
@@ -125,7 +127,7 @@ final class SharedLogTest {
   }
 
   @Test
-  void a_dropped_group_refuses_its_callers_and_leaves_nothing() {
+  void a_dropped_group_rejects_calls_and_its_data_is_deleted() {
     try (RaftServer server = open()) {
       RaftNode dropped = join(server, 1, new Counter());
       assertThat(add(dropped, 7)).isEqualTo(7);
@@ -148,7 +150,7 @@ final class SharedLogTest {
   }
 
   @Test
-  void a_drop_frees_the_log_behind_the_entries_of_a_quiet_group() {
+  void a_drop_frees_log_space_even_if_an_idle_group_has_older_entries() {
     try (RaftServer server = open()) {
       join(server, 0, new Counter());
       write(join(server, 1, new Counter()), 2 * RETAINED);
@@ -158,20 +160,20 @@ final class SharedLogTest {
   }
 
   @Test
-  void code_that_ignores_interrupts_is_left_behind_and_writes_nothing() {
+  void a_thread_that_ignores_interrupts_is_abandoned_and_cannot_write() {
     CompletableFuture<Thread> writer = new CompletableFuture<>();
-    CompletableFuture<Boolean> goOn =
+    CompletableFuture<Boolean> resume =
         new CompletableFuture<Boolean>().completeOnTimeout(false, 40, TimeUnit.SECONDS);
     try (RaftServer server = open()) {
       RaftNode node =
           join(
               server,
               1,
-              new Viewed(
+              new CustomSnapshot(
                   new Counter(),
                   out -> {
                     writer.complete(Thread.currentThread());
-                    goOn.join();
+                    resume.join();
                     Thread.interrupted();
                     out.write(new byte[2 << 20]);
                   }));
@@ -182,10 +184,10 @@ final class SharedLogTest {
       other.snapshot();
       await("a snapshot of another group")
           .until(() -> Group.get(other.status()).snapshot().index() > 0);
-      other.execute(goOn::join);
+      other.execute(resume::join);
     }
     long written = bytesIn("snapshots-1");
-    assertThat(goOn.complete(true)).as("still hangs").isTrue();
+    assertThat(resume.complete(true)).as("still hangs").isTrue();
     await("the end of the writer").until(() -> !writer.join().isAlive());
     assertThat(bytesIn("snapshots-1")).isEqualTo(written);
     try (RaftServer server = open()) {
@@ -208,7 +210,7 @@ final class SharedLogTest {
           join(
               server,
               0,
-              new Viewed(
+              new CustomSnapshot(
                   new Counter(),
                   out -> {
                     throw new IOException("No space left on device");

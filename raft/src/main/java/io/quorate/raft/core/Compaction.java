@@ -5,11 +5,15 @@ import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.progress.Progress;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which entries leave the log once a snapshot covers them. */
+/**
+ * Log compaction: decides which entries to discard once a snapshot covers them.
+ */
 final class Compaction {
   private Compaction() {}
 
-  /** Keeps the last entries, and more of them for a follower that still needs them. */
+  /**
+   * Records a new snapshot and compacts the log. A tail of one eighth of {@link CoreConfig#retainBytesMax} is retained, or up to the full amount if an active follower still needs the entries, so that a slightly lagging follower does not need a snapshot.
+   */
   static void snapshotTaken(CoreState state, @Nullable Leader leader, SnapshotMark mark) {
     if (mark.index() <= state.snapshot.index() || mark.index() > state.applyIndex) {
       return;
@@ -18,36 +22,38 @@ final class Compaction {
     LogIndex log = state.log;
     long retain = state.config.retainBytesMax();
     long tail = log.firstOfTail(retain / 8) - 1;
-    long wanted = leader == null ? tail : Math.min(tail, leader.wantedFrom());
+    long wanted = leader == null ? tail : Math.min(tail, leader.minActiveMatchIndex());
     upTo(state, leader, Math.max(wanted, log.firstOfTail(retain) - 1));
   }
 
-  /** Neither beyond the snapshot, nor beyond one by which a follower catches up. */
+  /**
+   * Compacts the log up to {@code index}, but never beyond the latest snapshot. Unless its disk is full, a leader also retains the entries that a follower needs after installing a snapshot. Otherwise that follower could need one snapshot after another and never catch up.
+   */
   static void upTo(CoreState state, @Nullable Leader leader, long index) {
-    long gone = Math.min(state.snapshot.index(), index);
+    long compactIndex = Math.min(state.snapshot.index(), index);
     if (leader != null && state.hasRoom) {
-      gone = beforeCatchUps(state, leader.followers, gone);
+      compactIndex = limitForCatchUps(state, leader.followers, compactIndex);
     }
     long before = state.log.baseIndex();
-    if (gone > before && state.log.compactTo(gone) > before) {
+    if (compactIndex > before && state.log.compactTo(compactIndex) > before) {
       state.out.compact(state.log.baseIndex());
     }
   }
 
-  private static long beforeCatchUps(CoreState state, Followers followers, long index) {
+  private static long limitForCatchUps(CoreState state, Followers followers, long index) {
     long oldest = state.log.firstOfTail(state.config.catchUpBytesMax()) - 1;
-    long gone = index;
+    long compactIndex = index;
     for (Progress each : followers.all()) {
       if (each.match() >= state.snapshot.index()) {
         each.caughtUp();
       }
-      boolean goesOn =
+      boolean isProgressing =
           each.state() == Progress.State.SNAPSHOT
               || (followers.isActive(each.node()) && !followers.isFull(each.node()));
-      if (goesOn && each.catchUpIndex() >= oldest) {
-        gone = Math.min(gone, each.catchUpIndex());
+      if (isProgressing && each.catchUpIndex() >= oldest) {
+        compactIndex = Math.min(compactIndex, each.catchUpIndex());
       }
     }
-    return gone;
+    return compactIndex;
   }
 }

@@ -12,11 +12,13 @@ import java.util.random.RandomGenerator;
  */
 final class CoreState {
   /**
-   * The priority of a node without room on its disk; to an earlier release it is just the lowest.
+   * The election priority that signals a full disk. Older releases treat it as simply the lowest priority.
    */
   static final int NO_ROOM = Integer.MIN_VALUE;
 
-  /** The priority of a node whose state machine could not answer soon: the lowest but one. */
+  /**
+   * The election priority that signals a lagging state machine; the second lowest.
+   */
   static final int BEHIND = NO_ROOM + 1;
 
   final CoreConfig config;
@@ -31,10 +33,14 @@ final class CoreState {
   @SuppressWarnings("NullAway.Init")
   Effects out;
 
-  /** The time of this step, or of the latest one if that was later. */
+  /**
+   * The time of the current step in nanoseconds. Never decreases, even if the clock does.
+   */
   long now;
 
-  /** Never decreases. */
+  /**
+   * The current term. Never decreases.
+   */
   long term;
 
   /** The candidate that this node voted for in {@code term}; 0 for none. */
@@ -49,8 +55,7 @@ final class CoreState {
   long commitIndex;
 
   /**
-   * The last entry the runtime was told to apply. Never before the snapshot, never after the commit
-   * index.
+   * The last index passed to {@link Effects#apply}. Invariant: {@code snapshot.index() <= applyIndex <= commitIndex}.
    */
   long applyIndex;
 
@@ -60,31 +65,39 @@ final class CoreState {
   /** Whether entries that were acknowledged may be missing. */
   boolean inDoubt;
 
-  /** Whether the disk takes commands. */
+  /**
+   * Whether the disk has space for new commands.
+   */
   boolean hasRoom = true;
 
   /** Whether the state machine is restoring, or far behind in applying. */
   boolean isMachineBehind;
 
-  /** Whether the state machine has been unable to answer for so long that a leader hands over. */
+  /**
+   * Whether the state machine has been unresponsive for so long that a leader should transfer leadership.
+   */
   boolean isMachineStuck;
 
   /** Whether the disk has failed. */
   boolean failed;
 
   /** Whether a candidate that lacks entries of this node has asked for its vote. */
-  boolean isAsked;
+  boolean isAskedByStaleCandidate;
 
-  /** When the leader's last message came, or this node started. */
-  long heardNanos;
+  /**
+   * When the last message from the leader arrived; initially the start time of this node.
+   */
+  long leaderContactNanos;
 
-  /** When to campaign. */
+  /**
+   * When the election timeout expires.
+   */
   long electionDeadline;
 
   /** The highest priority of a voter that could lead next, from the leader's last heartbeat. */
   int nextPriority;
 
-  private RoleChange told = new RoleChange(Role.FOLLOWER, -1, 0);
+  private RoleChange reportedRole = new RoleChange(Role.FOLLOWER, -1, 0);
 
   CoreState(CoreConfig config, Restored restored, RandomGenerator random, long now) {
     this.config = config;
@@ -101,9 +114,9 @@ final class CoreState {
     applyIndex = snapshot.index();
     inDoubt = restored.inDoubt() || restored.starts().lost();
     electionNanos = config.electionTimeout().toNanos();
-    heardNanos = now;
+    leaderContactNanos = now;
     nextPriority = config.priority();
-    restartElectionClock();
+    resetElectionTimer();
   }
 
   long electionNanos() {
@@ -111,14 +124,14 @@ final class CoreState {
   }
 
   int priority() {
-    // A leader keeps its priority: under load it would otherwise hand over at every short delay.
+    // A leader keeps its priority, or every short apply lag under load would trigger a leadership
+    // transfer.
     boolean isLastChoice = isMachineBehind && role != Role.LEADER;
     return !hasRoom ? NO_ROOM : isLastChoice ? BEHIND : Math.max(config.priority(), BEHIND + 1);
   }
 
   /**
-   * A node whose state machine is behind lets all others campaign first. Delays never affect
-   * safety.
+   * Returns whether to start an election. A node with a lagging state machine waits three more election timeouts so that the others campaign first. Timing affects only liveness, never safety.
    */
   boolean isElectionDue() {
     boolean yields = isMachineBehind && log.membership().voters().size() > 1;
@@ -127,16 +140,16 @@ final class CoreState {
 
   /** Whether this node may become leader. */
   boolean mayLead() {
-    return !inDoubt && !failed && isWanted() && !isStalled();
+    return !inDoubt && !failed && isEligible() && !isStalled();
   }
 
   /**
-   * Whether this node is a voter, or one whose removal is not committed yet: until then the others
-   * may lack entries that they get only if this node leads (thesis §4.2.2). The same holds for one
-   * that knows of no vote, but was asked for it by a candidate that lacks its entries.
+   * Returns whether the membership allows this node to campaign.
+   * 
+   * <p>Besides a voter, that includes a node whose removal is not committed yet: it may hold entries that the remaining voters lack, and be the only node that can win (thesis §4.2.2). It also includes a non-voter that received a pre-vote request from a candidate with a less up-to-date log. That candidate counts this node as a voter but can never get its vote, so the group could otherwise stay leaderless.
    */
-  private boolean isWanted() {
-    return isAsked
+  private boolean isEligible() {
+    return isAskedByStaleCandidate
         || log.membership().quorum().voters().contains(self)
         || (log.membershipIndex() > commitIndex
             && log.membershipAt(commitIndex).quorum().voters().contains(self));
@@ -147,30 +160,35 @@ final class CoreState {
     return now - writes.oldestSince(now) > config.diskStallLimit().toNanos();
   }
 
-  void restartElectionClock() {
-    long patience = priority() < nextPriority ? electionNanos : 0;
-    electionDeadline = now + electionNanos + patience + random.nextLong(electionNanos);
-  }
-
-  /** The leader of this term is alive. */
-  void heard() {
-    isAsked = false;
-    heardNanos = now;
-    restartElectionClock();
+  void resetElectionTimer() {
+    long priorityDelay = priority() < nextPriority ? electionNanos : 0;
+    electionDeadline = now + electionNanos + priorityDelay + random.nextLong(electionNanos);
   }
 
   /**
-   * Whether votes are denied because this node hears from a leader: §6 of the paper, §4.2.3 of the
-   * thesis.
+   * Records a message from the current leader, and resets the election timer.
+   */
+  void recordLeaderContact() {
+    isAskedByStaleCandidate = false;
+    leaderContactNanos = now;
+    resetElectionTimer();
+  }
+
+  /**
+   * Returns whether to ignore candidates because a leader was in contact within the last election timeout. This leader stickiness keeps removed or partitioned nodes from deposing a healthy leader (paper §6, thesis §4.2.3). The safety of a {@link Lease} also depends on it.
    */
   boolean isLeaderProtected() {
-    boolean recently = now - heardNanos < electionNanos;
-    // With leases, a restarted node may have answered a heartbeat before the restart: that leader's
-    // lease still holds, although this node does not know the leader any more.
+    boolean recently = now - leaderContactNanos < electionNanos;
+    // With leases, this node may have acknowledged a heartbeat just before it restarted. That
+    // leader's lease is still valid, although the leader's id was lost in the restart.
     return recently && (leader != 0 || config.leases() == CoreConfig.Leases.ON);
   }
 
-  /** Enters a higher term, or stays in this one; not as its leader. */
+  /**
+   * Changes the role, term, vote and leader, and persists the term and vote if they changed.
+   * 
+   * <p>The term never decreases, and a vote never changes within a term. A second vote could give two candidates a majority in the same term, which violates Election Safety (paper §5.2).
+   */
   void become(Role next, long nextTerm, long nextVote, long nextLeader) {
     Invariant.require(nextTerm >= term, "the term decreases", nextTerm, term);
     boolean isChanged = nextTerm > term || nextVote != vote;
@@ -180,18 +198,19 @@ final class CoreState {
     leader = nextLeader;
     term = nextTerm;
     vote = nextVote;
-    restartElectionClock();
+    resetElectionTimer();
     if (isChanged) {
-      // Last, since a failed disk ends this step here.
+      // Write last: a disk failure throws here, and the in-memory state must already be
+      // consistent.
       out.hardState(writes.hardState(now), new HardState(term, vote));
     }
   }
 
   /** Reports the role, if it has changed since the last report. */
-  void tellRole() {
-    if (told.role() != role || told.term() != term || told.leader() != leader) {
-      told = new RoleChange(role, term, leader);
-      out.role(told);
+  void reportRole() {
+    if (reportedRole.role() != role || reportedRole.term() != term || reportedRole.leader() != leader) {
+      reportedRole = new RoleChange(role, term, leader);
+      out.role(reportedRole);
     }
   }
 
@@ -229,8 +248,9 @@ final class CoreState {
   }
 
   /**
-   * Whether a log with this last entry is at least as up to date as this node's: §5.4.1 of the
-   * paper.
+   * Returns whether a candidate's log, which ends with the given entry, is at least as up to date as this node's.
+   * 
+   * <p>This is the election restriction (paper §5.4.1). A committed entry is stored on a majority, and every election quorum overlaps that majority, so a candidate that lacks the entry cannot win and overwrite it (Leader Completeness).
    */
   boolean isUpToDate(long lastIndex, long lastTerm) {
     return lastTerm > log.lastTerm()

@@ -5,13 +5,13 @@ import io.quorate.raft.quorum.NodeIds;
 import io.quorate.raft.quorum.VoteResult;
 
 /**
- * Elections: requests and grants votes. A candidate first asks whether it would win (pre-vote,
- * thesis §9.6), so that a node which cannot win does not raise the others' term. A node that hears
- * from a leader ignores candidates (thesis §4.2.3).
+ * Leader election: requests, grants and counts votes (paper §5.2).
+ * 
+ * <p>A node first runs a pre-vote (thesis §9.6), so that a node that cannot win does not raise the term of the others. A node that is in contact with a leader ignores candidates (thesis §4.2.3).
  */
 final class Elections {
   private final CoreState state;
-  private final IncarnationHandshake starts;
+  private final IncarnationHandshake handshake;
 
   /**
    * The voters that have granted their vote in the current election, and those that have denied it.
@@ -24,45 +24,45 @@ final class Elections {
   private NodeIds lost = NodeIds.none();
 
   /** The write that makes this candidate's vote for itself durable. */
-  private long ownVote;
+  private long ownVoteWrite;
 
-  Elections(CoreState state, IncarnationHandshake starts) {
+  Elections(CoreState state, IncarnationHandshake handshake) {
     this.state = state;
-    this.starts = starts;
+    this.handshake = handshake;
   }
 
   /** Starts a pre-vote. */
   void preCampaign() {
     // Voters of higher priority have had their extra time, and may be down: do not wait again.
     state.nextPriority = state.priority();
-    if (!state.mayLead() || starts.isOutdated()) {
-      state.restartElectionClock();
+    if (!state.mayLead() || handshake.isOutdated()) {
+      state.resetElectionTimer();
       return;
     }
-    begin();
+    resetVotes();
     state.become(Role.PRE_CANDIDATE, state.term, state.vote, 0);
     granted = granted.with(state.self);
     if (result() == VoteResult.WON) {
       campaign(false);
       return;
     }
-    askAll(new Message.PreVote(state.term + 1, state.log.lastIndex(), state.log.lastTerm()), false);
+    sendToVoters(new Message.PreVote(state.term + 1, state.log.lastIndex(), state.log.lastTerm()), false);
   }
 
   /**
-   * Starts an election in the next term. This node's own vote counts, and is followed by the
-   * requests to the others, once it is durable.
-   *
-   * @param transfer whether the current leader has asked for it, to transfer leadership
+   * Starts an election in the next term.
+   * 
+   * <p>The vote for itself is counted, and the vote requests are sent, only once the new term and vote are durable. Otherwise this node could win, crash, and then vote for another candidate in the same term.
+   * @param transfer whether the current leader requested the election to transfer leadership
    */
   void campaign(boolean transfer) {
-    if (!state.mayLead() || starts.isOutdated()) {
+    if (!state.mayLead() || handshake.isOutdated()) {
       return;
     }
-    begin();
+    resetVotes();
     state.become(Role.CANDIDATE, state.term + 1, state.self, 0);
-    ownVote = state.writes.issued();
-    askAll(
+    ownVoteWrite = state.writes.issued();
+    sendToVoters(
         new Message.RequestVote(state.term, state.log.lastIndex(), state.log.lastTerm(), transfer),
         true);
   }
@@ -71,46 +71,52 @@ final class Elections {
   boolean isOwnVoteDue() {
     return state.role == Role.CANDIDATE
         && !granted.contains(state.self)
-        && state.writes.persisted() >= ownVote;
+        && state.writes.persisted() >= ownVoteWrite;
   }
 
-  private void begin() {
+  private void resetVotes() {
     granted = NodeIds.none();
     denied = NodeIds.none();
     lost = NodeIds.none();
   }
 
-  private void askAll(Message question, boolean durably) {
+  private void sendToVoters(Message request, boolean durably) {
     NodeIds voters = state.log.membership().quorum().voters();
     for (int i = 0; i < voters.size(); i++) {
       long voter = voters.at(i);
       if (voter != state.self) {
         if (durably) {
-          state.sendDurably(voter, question);
+          state.sendDurably(voter, request);
         } else {
-          state.send(voter, question);
+          state.send(voter, request);
         }
       }
     }
   }
 
+  /**
+   * Returns whether this node's log can be trusted for the election restriction. A node that may have lost acknowledged entries must abstain, or it could elect a candidate that lacks a committed entry.
+   */
   private boolean mayVote() {
-    return !state.inDoubt && !starts.isOutdated();
+    return !state.inDoubt && !handshake.isOutdated();
   }
 
-  void onPreVote(long from, Message.PreVote ask) {
-    if (ask.term() > state.term && state.isLeaderProtected()) {
+  void onPreVote(long from, Message.PreVote request) {
+    if (request.term() > state.term && state.isLeaderProtected()) {
       return;
     }
-    boolean isUpToDate = state.isUpToDate(ask.lastIndex(), ask.lastTerm());
-    state.isAsked |= !isUpToDate;
-    boolean grant = ask.term() > state.term && mayVote() && isUpToDate;
-    state.send(from, new Message.PreVoteReply(grant ? ask.term() : state.term, grant));
+    boolean isUpToDate = state.isUpToDate(request.lastIndex(), request.lastTerm());
+    state.isAskedByStaleCandidate |= !isUpToDate;
+    boolean grant = request.term() > state.term && mayVote() && isUpToDate;
+    state.send(from, new Message.PreVoteReply(grant ? request.term() : state.term, grant));
   }
 
-  void onRequestVote(long from, Message.RequestVote ask) {
+  /**
+   * Grants the vote if this node has not voted for another candidate in this term and the candidate's log is up to date (paper §5.2, §5.4.1). The grant is sent only once the vote is durable: a node that forgot its vote in a crash could vote again, and elect a second leader in the same term.
+   */
+  void onRequestVote(long from, Message.RequestVote request) {
     boolean free = state.vote == from || (state.vote == 0 && state.leader == 0);
-    if (free && mayVote() && state.isUpToDate(ask.lastIndex(), ask.lastTerm())) {
+    if (free && mayVote() && state.isUpToDate(request.lastIndex(), request.lastTerm())) {
       state.become(Role.FOLLOWER, state.term, from, state.leader);
       state.sendDurably(from, new Message.VoteReply(state.term, true));
     } else {
@@ -128,7 +134,9 @@ final class Elections {
     return decide();
   }
 
-  /** A voter does not vote, because it has lost data; returns whether this node has won. */
+  /**
+   * Records that a voter abstains because it has lost data; returns whether this node has won.
+   */
   boolean onLost(long voter) {
     lost = lost.with(voter);
     return decide();
@@ -149,7 +157,7 @@ final class Elections {
   }
 
   private VoteResult result() {
-    if (starts.isAlone()) {
+    if (handshake.isForcedRecovery()) {
       return granted.contains(state.self) ? VoteResult.WON : VoteResult.PENDING;
     }
     return state

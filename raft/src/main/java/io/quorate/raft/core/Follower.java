@@ -4,21 +4,26 @@ import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.SnapshotMark;
 import java.util.List;
 
-/** Handles the messages of the leader. */
+/**
+ * The follower's side of log replication: handles entries and snapshots from the leader (paper §5.3, §7).
+ * 
+ * <p>A follower is {@linkplain Restored#inDoubt in doubt} if it may have lost entries that it had acknowledged. It does not vote until it has recovered, that is, until its log again holds all committed entries.
+ */
 final class Follower {
   private final CoreState state;
-  private final IncarnationHandshake starts;
+  private final IncarnationHandshake handshake;
 
   /**
-   * While in doubt ({@link Restored#inDoubt}): the index up to which the log must be durable to end
-   * that; 0 if not known.
+   * The index up to which the log must be durable for a node in doubt to recover; 0 if it is not known yet.
    */
-  private long doubtOverAt;
+  private long recoveryIndex;
 
-  /** The write that makes the end of the doubt durable; 0 if there was none. */
+  /**
+   * The number of the write that clears the in-doubt flag; 0 if there has been none.
+   */
   private long doubtOver;
 
-  private boolean isDoubtOverTold;
+  private boolean isRecoveryReported;
 
   /**
    * The term in which this node started: only its leader can hold acknowledgements from before the
@@ -26,18 +31,25 @@ final class Follower {
    */
   private final long startTerm;
 
-  /** Whether a message has shown that the leader knows this node's current boot. */
-  private boolean known;
+  /**
+   * Whether a message from the leader has carried this node's current boot number.
+   */
+  private boolean isBootConfirmed;
 
-  Follower(CoreState state, IncarnationHandshake starts) {
+  Follower(CoreState state, IncarnationHandshake handshake) {
     this.state = state;
-    this.starts = starts;
+    this.handshake = handshake;
     startTerm = state.term;
   }
 
+  /**
+   * Handles an AppendEntries request.
+   * 
+   * <p>Entries are accepted only if the log contains the preceding entry with the same term. By induction, this consistency check maintains the Log Matching property (paper §5.3). The commit index advances no further than the last entry that the request verifies: later entries may be left over from a deposed leader, and must not be applied.
+   */
   void onAppend(long from, Message.Append append) {
-    noteKnown(append.boot());
-    if (starts.isDenied(from) && !state.inDoubt) {
+    confirmBoot(append.boot());
+    if (handshake.awaitsNonVoterIndex(from) && !state.inDoubt) {
       return;
     }
     if (append.previousIndex() < state.commitIndex && append.lastIndex() <= state.commitIndex) {
@@ -50,19 +62,22 @@ final class Follower {
       reject(from, append);
       return;
     }
-    // Until the leader has stored this start, it is only told whether the logs match.
-    boolean takes = starts.mayTakeEntries(from);
-    long last = takes ? append.lastIndex() : previous;
-    takeIn(takes ? append.batches() : List.of());
+    // Until the start handshake with the leader is complete, store no entries and only report
+    // whether the logs match.
+    boolean acceptsEntries = handshake.mayAcceptEntries(from);
+    long last = acceptsEntries ? append.lastIndex() : previous;
+    appendBatches(acceptsEntries ? append.batches() : List.of());
     state.commitTo(Math.min(append.commitIndex(), last));
     if (state.inDoubt) {
-      noteCover(append);
+      updateRecoveryIndex(append);
     }
     acknowledge(from, last);
   }
 
-  /** Appends the new entries, after truncating those that conflict with them. */
-  private void takeIn(List<EntryBatch> batches) {
+  /**
+   * Appends the new batches, truncating the log at the first conflict. Batches that already match are skipped, so a delayed or duplicated request cannot truncate entries that this node has acknowledged since.
+   */
+  private void appendBatches(List<EntryBatch> batches) {
     for (EntryBatch batch : batches) {
       long first = batch.firstIndex();
       if (batch.lastIndex() <= state.commitIndex) {
@@ -87,14 +102,12 @@ final class Follower {
   }
 
   /**
-   * Reports this node's restart to the leader, in answer to each heartbeat: to the leader of the
-   * term in which the node started, until that leader is seen to know the restart; and to any
-   * leader while the node is in doubt. In an idle group there is no other message that would carry
-   * it, and the leader would rely on acknowledgements from before the restart, although the entries
-   * may be lost.
+   * Reports this node's boot number in response to a heartbeat. Heartbeat responses do not carry it, so the leader of an idle group would otherwise keep counting acknowledgements from before the restart, although those entries may be lost.
+   * 
+   * <p>The report goes to the leader of the term in which this node started, until that leader echoes the boot number, and to any leader while this node is in doubt.
    */
-  void tellOfStart(long leader) {
-    if (state.inDoubt || (!known && state.term == startTerm && !starts.isDenied(leader))) {
+  void reportRestart(long leader) {
+    if (state.inDoubt || (!isBootConfirmed && state.term == startTerm && !handshake.awaitsNonVoterIndex(leader))) {
       state.send(
           leader,
           new Message.AppendReject(
@@ -102,64 +115,69 @@ final class Follower {
     }
   }
 
-  private void noteKnown(long boot) {
+  private void confirmBoot(long boot) {
     if (boot == state.boot) {
-      known = true;
+      isBootConfirmed = true;
     }
   }
 
   /**
-   * Acknowledges entries. The leader makes a learner a voter once it knows from the commit index
-   * that the learner can vote: so that is not told before the end of the doubt is durable.
+   * Acknowledges the entries up to {@code index} once they are durable. An earlier acknowledgement would let the leader commit an entry that a crash can still lose.
+   * 
+   * <p>The leader takes the commit index in the acknowledgement as proof that a learner is able to vote, and promotes it. This node therefore reports 0 until its recovery is durable and the handshake allows a promotion. Otherwise the quorum could come to depend on a node that cannot vote.
    */
   private void acknowledge(long to, long index) {
     boolean canVote =
-        !state.inDoubt && state.writes.persisted() >= doubtOver && starts.mayGetVote(to);
+        !state.inDoubt && state.writes.persisted() >= doubtOver && handshake.mayBePromoted(to);
     long commit = canVote ? state.commitIndex : 0;
     state.sendDurably(to, new Message.AppendAck(state.term, index, commit, state.boot));
   }
 
   /**
-   * Notes where the log is complete again. The leader knows of this restart, so it ignores older
-   * acknowledgements, and its commit index is in its own term: a log that holds all entries up to
-   * there has every committed entry that this node may have lost.
+   * Records the leader's commit index as the recovery index, if it covers every committed entry that this node may have lost.
+   * 
+   * <p>Two conditions guarantee that. The request carries the current boot number, so the leader can no longer commit anything with this node's earlier acknowledgements. And the commit index is in the leader's own term, so it includes everything that earlier leaders committed (paper §5.4.2).
    */
-  private void noteCover(Message.Append append) {
+  private void updateRecoveryIndex(Message.Append append) {
     long commit = append.commitIndex();
     if (append.boot() == state.boot
         && commit <= append.lastIndex()
         && commit <= state.log.lastIndex()
         && state.log.knows(commit)
         && state.log.term(commit) == append.term()) {
-      doubtOverAt = commit;
+      recoveryIndex = commit;
     }
   }
 
-  /** Tells the leader that this node can vote again, once the end of the doubt is durable. */
+  /**
+   * Notifies the leader that this node can vote again, once its recovery is durable.
+   */
   void persisted() {
-    if (doubtOver > 0 && !isDoubtOverTold && state.writes.persisted() >= doubtOver) {
-      isDoubtOverTold = true;
+    if (doubtOver > 0 && !isRecoveryReported && state.writes.persisted() >= doubtOver) {
+      isRecoveryReported = true;
       if (state.role == Role.FOLLOWER && state.leader != 0) {
         acknowledge(state.leader, state.commitIndex);
       }
     }
   }
 
-  /** Ends the doubt once the log is durable up to that index. */
-  void endDoubt() {
+  /**
+   * Clears the in-doubt flag once the log is durable up to the recovery index.
+   */
+  void maybeFinishRecovery() {
     if (state.inDoubt
-        && !starts.isLost()
-        && doubtOverAt > 0
-        && state.writes.durableIndex() >= doubtOverAt) {
+        && !handshake.isLost()
+        && recoveryIndex > 0
+        && state.writes.durableIndex() >= recoveryIndex) {
       state.inDoubt = false;
       doubtOver = state.writes.doubtOver(state.now);
-      isDoubtOverTold = false;
+      isRecoveryReported = false;
       state.out.doubtOver(doubtOver);
     }
   }
 
   void onInstallSnapshot(long from, Message.InstallSnapshot install) {
-    noteKnown(install.boot());
+    confirmBoot(install.boot());
     SnapshotMark mark = install.mark();
     if (mark.index() <= state.commitIndex) {
       acknowledge(from, state.commitIndex);
@@ -171,14 +189,14 @@ final class Follower {
       acknowledge(from, mark.index());
       return;
     }
-    if (!starts.mayTakeEntries(from)) {
-      return; // The leader offers it again.
+    if (!handshake.mayAcceptEntries(from)) {
+      return; // The leader will resend the snapshot.
     }
     state.log.resetTo(mark);
     state.snapshot = mark;
     state.commitIndex = mark.index();
     state.applyIndex = mark.index();
-    doubtOverAt = 0;
+    recoveryIndex = 0;
     state.out.installSnapshot(state.writes.installSnapshot(mark.index(), state.now), mark);
     acknowledge(from, mark.index());
   }

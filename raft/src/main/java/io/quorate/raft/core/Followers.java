@@ -17,14 +17,14 @@ final class Followers {
           .thenComparingInt(Progress::priority);
 
   private final CoreState state;
-  private final IncarnationHandshake starts;
+  private final IncarnationHandshake handshake;
   private NodeIds others = NodeIds.none();
   private Progress[] progress = new Progress[0];
   private NodeIds lost = NodeIds.none();
 
-  Followers(CoreState state, IncarnationHandshake starts) {
+  Followers(CoreState state, IncarnationHandshake handshake) {
     this.state = state;
-    this.starts = starts;
+    this.handshake = handshake;
     align(state.log.lastIndex() + 1);
   }
 
@@ -54,39 +54,47 @@ final class Followers {
     }
   }
 
-  /** Only what a member has acknowledged since its latest known start counts. */
+  /**
+   * Adopts a member's latest boot number. Its acknowledgements from earlier boots stop counting, because the entries may have been lost in the restart.
+   */
   void started(long node) {
     Progress member = of(node);
-    long boot = starts.bootOf(node);
-    if (member != null && boot != 0 && !starts.isOlder(node)) {
+    long boot = handshake.bootOf(node);
+    if (member != null && boot != 0 && !handshake.isOlderRelease(node)) {
       member.started(boot);
     }
   }
 
-  /** Whether a message comes from the latest start of a member. */
+  /**
+   * Returns whether a message with this boot number comes from the member's current incarnation.
+   */
   boolean isLatest(Progress member, long boot) {
     if (member.speaksOf(boot)) {
       return true;
     }
-    if (!starts.isOlder(member.node())) {
-      starts.onUnannounced(member.node());
+    if (!handshake.isOlderRelease(member.node())) {
+      handshake.onUnannounced(member.node());
       return false;
     }
     member.startsUnannounced();
     return member.speaksOf(boot);
   }
 
-  /** A voter has lost data: it acknowledges nothing until it has been taken in again. */
+  /**
+   * Records that a voter has lost data. Its acknowledgements are ignored until it is readmitted.
+   */
   void lost(long voter) {
     lost = lost.with(voter);
     Progress member = of(voter);
     if (member != null && state.log.membership().quorum().voters().contains(voter)) {
-      member.lost(starts.knownAt(voter));
+      member.lost(handshake.knownAt(voter));
     }
   }
 
-  /** A member has answered as usual: one that has lost data does not, while it has a vote. */
-  void heard(Progress member) {
+  /**
+   * Records a regular Raft response from a member. A voter that has lost data sends none, so the member is no longer counted as lost.
+   */
+  void recordResponse(Progress member) {
     member.active(state.now);
     if (!lost.isEmpty()) {
       lost = lost.without(member.node());
@@ -98,26 +106,29 @@ final class Followers {
     return lost.filter(state.log.membership().quorum().voters()::contains);
   }
 
-  /** The quorum that decides now. */
+  /**
+   * Returns the current quorum, adjusted for lost voters; see {@link JointQuorum#without}.
+   */
   JointQuorum quorum() {
     return state.log.membership().quorum().without(lost);
   }
 
   /**
-   * Whether all members run a release that stores starts, as far as they have ever appeared. Only a
-   * new member may not have.
+   * Returns whether all other members support the start handshake. Joining members are exempt, because they may not have started yet.
    */
-  boolean areNew() {
+  boolean allSupportHandshake() {
     NodeIds joining = state.log.membership().promoting();
     for (Progress each : progress) {
-      if (!starts.isNew(each.node()) && !joining.contains(each.node())) {
+      if (!handshake.supportsHandshake(each.node()) && !joining.contains(each.node())) {
         return false;
       }
     }
     return true;
   }
 
-  /** Whether a member can vote at once. */
+  /**
+   * Returns whether a member has caught up, and could vote immediately if it were promoted.
+   */
   boolean isComplete(long node) {
     Progress member = of(node);
     return member != null && member.isComplete();
@@ -145,7 +156,9 @@ final class Followers {
     return of == null ? 0 : of.match();
   }
 
-  /** The last heartbeat that a member has answered; this node counts as having answered all. */
+  /**
+   * Returns the last heartbeat round that a member acknowledged. The leader implicitly acknowledges every round.
+   */
   long round(long node) {
     if (node == state.self) {
       return Long.MAX_VALUE;
@@ -170,7 +183,9 @@ final class Followers {
     return best(state.log.membership().voters());
   }
 
-  /** The same among these voters. */
+  /**
+   * Returns the best successor among the given voters; null if none is active.
+   */
   @Nullable Progress best(NodeIds voters) {
     Progress best = null;
     for (Progress each : progress) {
@@ -183,7 +198,9 @@ final class Followers {
     return best;
   }
 
-  /** Returns whether a member could answer soon after its election. */
+  /**
+   * Returns whether a member could serve requests promptly if it became leader.
+   */
   static boolean canServe(Progress member) {
     return member.state() == Progress.State.REPLICATE && member.priority() > CoreState.BEHIND;
   }
@@ -206,19 +223,23 @@ final class Followers {
     return highest;
   }
 
-  /** Whether a member has said that its disk is full. */
+  /**
+   * Returns whether a member has reported a full disk.
+   */
   boolean isFull(long node) {
     Progress of = of(node);
     return of == null ? !state.hasRoom : of.priority() == CoreState.NO_ROOM;
   }
 
-  /** Whether a member is known to take commands now. */
-  boolean takesCommands(long node) {
+  /**
+   * Returns whether a member is active and has reported that it has disk space for commands.
+   */
+  boolean acceptsCommands(long node) {
     return isActive(node) && round(node) > 0 && !isFull(node);
   }
 
   /** Whether full disks keep commands from being committed. */
-  boolean lackRoom() {
+  boolean quorumLacksDiskSpace() {
     for (Progress each : progress) {
       if (each.priority() == CoreState.NO_ROOM) {
         return !isQuorum(node -> isActive(node) && !isFull(node));

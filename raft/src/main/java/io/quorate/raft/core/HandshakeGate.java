@@ -2,16 +2,18 @@ package io.quorate.raft.core;
 
 import io.quorate.raft.internal.ForwardingEffects;
 
-/** Passes all effects on, but messages only to nodes that have stored this node's start. */
+/**
+ * Forwards all effects, but blocks messages to peers that have not yet recorded this node's boot number. This enforces the invariant of the {@link IncarnationHandshake}.
+ */
 final class HandshakeGate implements ForwardingEffects {
-  private final IncarnationHandshake starts;
+  private final IncarnationHandshake handshake;
 
   /** The effects of the current step; none before the first. */
   @SuppressWarnings("NullAway.Init")
   private Effects out;
 
-  HandshakeGate(IncarnationHandshake starts) {
-    this.starts = starts;
+  HandshakeGate(IncarnationHandshake handshake) {
+    this.handshake = handshake;
   }
 
   HandshakeGate to(Effects effects) {
@@ -26,12 +28,14 @@ final class HandshakeGate implements ForwardingEffects {
 
   @Override
   public void send(long to, Message message) {
-    if (starts.mayTalkTo(to, message)) {
+    if (handshake.maySendTo(to, message)) {
       out.send(to, message);
     }
   }
 
-  /** A snapshot needs no such check: the leader has made it before. */
+  /**
+   * Drops the entries if the handshake is incomplete. Snapshots need no such override, because {@link Leader} checks the handshake before it sends one.
+   */
   @Override
   public void sendAppend(
       long to,
@@ -41,7 +45,7 @@ final class HandshakeGate implements ForwardingEffects {
       long lastIndex,
       long commitIndex,
       long boot) {
-    if (starts.mayTalkTo(to, null)) {
+    if (handshake.maySendTo(to, null)) {
       out.sendAppend(to, term, previousIndex, previousTerm, lastIndex, commitIndex, boot);
     }
   }

@@ -8,10 +8,11 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes nodes notice that one of them has lost data. Each start of a node has a random number, its
- * boot. Before a node says anything else to another one, that one has stored the boot, and has
- * named the boot that it knew before. If the node does not remember that one, its directory was
- * emptied or replaced by an older copy, and it may have forgotten votes and entries.
+ * The start handshake, which detects that a node has lost its durable state.
+ *
+ * <p>Raft assumes that a node never forgets its vote or an entry that it has acknowledged (thesis §3.8). A node whose directory was emptied or restored from a backup breaks that assumption: it could vote twice in one term, which violates Election Safety, or help elect a leader that lacks a committed entry, which violates Leader Completeness. The node cannot detect this from its own disk, so its peers act as witnesses.
+ *
+ * <p>Each start of a node is an incarnation, identified by a partly random <em>boot number</em>. The invariant is that a node sends no Raft message to a peer until that peer has durably recorded its current boot number. The peer first replies with the boot number that it recorded previously. If that number is missing from the node's own start history, the node has lost data.
  *
  * <pre>
  *   node 3, boot 8                             node 1, knows boot 7 of node 3
@@ -21,82 +22,99 @@ import org.jspecify.annotations.Nullable;
  *                                    ◀─────────  StartKnown(8)
  * </pre>
  *
- * <p>A node that has lost data neither votes nor acknowledges anything, and tells the leader. The
- * leader makes it a learner. Once that is committed, nothing counts any more that the node has said
- * before ({@link Starts#since}), and it is taken in again like a new node.
+ * <p>A node that has lost data stops voting and acknowledging entries, and reports the loss to the leader. The leader then <em>readmits</em> it: it demotes the node to a learner, and promotes it again once it has caught up. After the demotion is committed, the leader sends the node its <em>non-voter index</em> ({@link Starts#since}), a committed index at which the node was not a voter. Votes, acknowledgements and boot numbers from before that index are obsolete.
  *
- * <p>A node whose store does not keep its starts takes no part.
+ * <p>The handshake is disabled on a node whose store keeps no start history.
  */
 final class IncarnationHandshake {
 
-  /** After how many election timeouts those are told of this start again that know it. */
-  private static final int AGAIN_ROUNDS = 10;
+  /**
+   * The number of election timeouts after which the boot is announced again, even to peers that have confirmed it.
+   */
+  private static final int REANNOUNCE_ROUNDS = 10;
 
-  /** What this node has said to another one. */
-  private static final class Other {
+  /**
+   * The state of the handshake with one peer.
+   */
+  private static final class Peer {
     final long node;
 
-    /** Whether that node has stored this start, or does not store starts. */
-    boolean knows;
+    /**
+     * Whether the peer has recorded this node's current boot, or does not support the handshake.
+     */
+    boolean isConfirmed;
 
-    /** Whether it runs an older release, which neither stores starts nor announces its own. */
-    boolean isOlder;
+    /**
+     * Whether the peer runs an older release without the handshake.
+     */
+    boolean isOlderRelease;
 
-    /** Whether it leads, and says that this node has no vote. */
-    boolean deniesVote;
+    /**
+     * Whether the peer, as leader, has reported that this node is not a voter.
+     */
+    boolean reportsNonVoter;
 
-    /** The latest message to it, until it knows. */
+    /**
+     * The latest message to the peer, held back until the handshake completes.
+     */
     @Nullable Message held;
 
-    boolean asked;
-    long askedNanos;
-    long askedTerm;
+    boolean announced;
+    long announcedNanos;
+    long announcedTerm;
 
-    Other(long node) {
+    Peer(long node) {
       this.node = node;
     }
   }
 
-  /** An answer to a node that has started, which waits for a write. */
-  private record Answer(long write, long to, StartMessage message) {}
+  /**
+   * A reply to an announcement, to be sent once {@code write} is durable.
+   */
+  private record PendingReply(long write, long to, StartMessage message) {}
 
   private final CoreState state;
-  private final boolean isUsed;
+  private final boolean isEnabled;
 
-  /** Whether another node has written this directory. */
+  /**
+   * Whether the data directory was written by a different node, which counts as data loss.
+   */
   private final boolean isForeign;
 
-  private final List<Other> others = new ArrayList<>();
-  private final Queue<Answer> answers = new ArrayDeque<>();
+  private final List<Peer> others = new ArrayList<>();
+  private final Queue<PendingReply> pendingReplies = new ArrayDeque<>();
   private Starts starts;
-  private boolean toldAll;
-  private long toldAllNanos;
+  private boolean announcedToAll;
+  private long announcedToAllNanos;
   private long rounds;
 
   IncarnationHandshake(CoreState state, Starts starts) {
     this.state = state;
-    // A directory that was lost once more may hold the index from the first time.
+    // lost(true) resets the non-voter index, which may be left over from an earlier data loss.
     this.starts = starts.lost() ? starts.lost(true) : starts;
-    isUsed = !starts.own().isEmpty();
-    isForeign = isUsed && starts.node() != 0 && starts.node() != state.self;
+    isEnabled = !starts.own().isEmpty();
+    isForeign = isEnabled && starts.node() != 0 && starts.node() != state.self;
     state.inDoubt |= isForeign;
   }
 
-  /** Whether this node has lost data, and the leader has not taken it in again. */
+  /**
+   * Returns whether this node has lost data and has not been readmitted yet.
+   */
   boolean isLost() {
     return starts.lost();
   }
 
   /**
-   * Whether this node had no vote at an entry that it does not have yet. Then the membership that
-   * it knows is an old one, and its vote could help a removed node to lead.
+   * Returns whether this node's log ends before its non-voter index. The latest configuration in such a log may be obsolete, so the node must neither vote nor campaign: together with removed nodes it could form a quorum of that configuration, and elect a second leader.
    */
   boolean isOutdated() {
     return state.log.lastIndex() < starts.since();
   }
 
-  /** Whether this node is to lead without the votes of others. */
-  boolean isAlone() {
+  /**
+   * Returns whether a forced recovery allows this node to become leader without other votes.
+   */
+  boolean isForcedRecovery() {
     return starts.alone();
   }
 
@@ -106,151 +124,159 @@ final class IncarnationHandshake {
     return known == null ? 0 : known.boot();
   }
 
-  /** The index with which the latest start of a node is stored: see {@link Starts.Known}. */
+  /**
+   * Returns the log index recorded with a peer's latest boot; see {@link Starts.Known}.
+   */
   long knownAt(long node) {
     Starts.Known known = starts.others().get(node);
     return known == null ? 0 : known.at();
   }
 
   /** Whether a node runs an older release, which does not announce its starts. */
-  boolean isOlder(long node) {
-    return isUsed && other(node).isOlder;
-  }
-
-  /** Whether any start of a node is known, or it cannot tell any. */
-  boolean hasAppeared(long node) {
-    return !isUsed || bootOf(node) != 0 || other(node).isOlder;
-  }
-
-  /** Whether a node has announced a start: its release stores those of others. */
-  boolean isNew(long node) {
-    return isUsed && bootOf(node) != 0 && !other(node).isOlder;
+  boolean isOlderRelease(long node) {
+    return isEnabled && peer(node).isOlderRelease;
   }
 
   /**
-   * A node sends messages of a start that it has not announced. They are late, or it runs an older
-   * release again: the answer to the next question tells.
+   * Returns whether a boot of the peer is recorded. Also true if either side lacks the handshake.
+   */
+  boolean hasAppeared(long node) {
+    return !isEnabled || bootOf(node) != 0 || peer(node).isOlderRelease;
+  }
+
+  /**
+   * Returns whether a peer has announced a boot, which shows that it supports the handshake.
+   */
+  boolean supportsHandshake(long node) {
+    return isEnabled && bootOf(node) != 0 && !peer(node).isOlderRelease;
+  }
+
+  /**
+   * Handles a message with a boot number that the peer has not announced. Either the message was delayed or the peer was downgraded to an older release; repeating the handshake determines which.
    */
   void onUnannounced(long node) {
-    if (isUsed) {
-      other(node).knows = false;
+    if (isEnabled) {
+      peer(node).isConfirmed = false;
     }
   }
 
-  private Other other(long node) {
-    for (Other each : others) {
+  private Peer peer(long node) {
+    for (Peer each : others) {
       if (each.node == node) {
         return each;
       }
     }
-    Other added = new Other(node);
+    Peer added = new Peer(node);
     others.add(added);
     return added;
   }
 
   private void store(Starts next) {
-    if (isUsed && !next.equals(starts)) {
+    if (isEnabled && !next.equals(starts)) {
       starts = next;
       state.out.starts(state.writes.starts(state.now), next);
     }
   }
 
   /**
-   * Tells all members of this start, until they have stored it: also those that are not needed now
-   * may have to notice one day that this node has lost its data. Nodes of an older release are told
-   * again and again, since they may have been upgraded. All are told again from time to time: a
-   * late answer may be from before a node lost what it knew.
+   * Announces this boot to the members that have not confirmed it, at most once per election timeout. All members are included, because any of them may later be the only reachable witness of a data loss.
+   * 
+   * <p>Peers on an older release are retried in every round, since they may have been upgraded. The announcement is also repeated periodically to all members, because a delayed confirmation may date from before the peer lost its own data.
    */
-  void tellAll() {
-    if (!isUsed || (toldAll && state.now - toldAllNanos < state.electionNanos())) {
+  void announceToAll() {
+    if (!isEnabled || (announcedToAll && state.now - announcedToAllNanos < state.electionNanos())) {
       return;
     }
-    store((isForeign && !toldAll ? starts.lost(true) : starts).of(state.self));
-    toldAll = true;
-    toldAllNanos = state.now;
+    store((isForeign && !announcedToAll ? starts.lost(true) : starts).of(state.self));
+    announcedToAll = true;
+    announcedToAllNanos = state.now;
     rounds++;
     for (long member : state.log.membership().members().toArray()) {
-      Other to = other(member);
-      if (member != state.self && (!to.knows || to.isOlder || rounds % AGAIN_ROUNDS == 0)) {
-        ask(to, 0, 0);
+      Peer to = peer(member);
+      if (member != state.self && (!to.isConfirmed || to.isOlderRelease || rounds % REANNOUNCE_ROUNDS == 0)) {
+        announce(to, 0, 0);
       }
     }
   }
 
   /**
-   * Whether a message may be sent now.
-   *
-   * @param message held back, until the receiver has stored this start; null to drop it
+   * Returns whether a Raft message may be sent to a peer now, and retries the handshake if not.
+   * @param message the message to hold back until the handshake completes; null if the caller drops it
    */
-  boolean mayTalkTo(long node, @Nullable Message message) {
-    if (!isUsed) {
+  boolean maySendTo(long node, @Nullable Message message) {
+    if (!isEnabled) {
       return true;
     }
-    Other to = other(node);
-    if (to.knows && (!starts.lost() || starts.since() > 0)) {
+    Peer to = peer(node);
+    if (to.isConfirmed && (!starts.lost() || starts.since() > 0)) {
       return true;
     }
     if (message != null) {
       to.held = message;
     }
-    // A candidate of a new term is answered at once: that data is lost counts in the same term
-    // only.
-    if (!to.asked
-        || to.askedTerm != state.term
-        || state.now - to.askedNanos >= state.config.heartbeatInterval().toNanos()) {
-      ask(to, 0, 0);
+    // Bypass the rate limit in a new term: a candidate counts a report of data loss only if it
+    // carries the term of the election.
+    if (!to.announced
+        || to.announcedTerm != state.term
+        || state.now - to.announcedNanos >= state.config.heartbeatInterval().toNanos()) {
+      announce(to, 0, 0);
     }
-    return to.knows && !starts.lost();
+    return to.isConfirmed && !starts.lost();
   }
 
-  private void ask(Other to, long remembered, long round) {
-    to.asked = true;
-    to.askedNanos = state.now;
-    to.askedTerm = state.term;
+  private void announce(Peer to, long remembered, long round) {
+    to.announced = true;
+    to.announcedNanos = state.now;
+    to.announcedTerm = state.term;
     if (!state.out.sendStart(
         to.node,
         new StartMessage.Started(
             state.term, state.boot, remembered, starts.since(), starts.lost(), round))) {
-      to.knows = true; // Nothing can be told, so nothing is waited for.
-      to.isOlder = true;
-      to.deniesVote = false;
+      to.isConfirmed = true; // The handshake is unsupported, so no confirmation will arrive.
+      to.isOlderRelease = true;
+      to.reportsNonVoter = false;
     }
   }
 
-  /** Answers once all that was written so far is durable. */
-  private void answer(long node, long boot, long at, boolean hasNoVote) {
-    answers.add(
-        new Answer(
+  /**
+   * Replies once all writes issued so far are durable, so that a crash cannot erase a boot number that this node has confirmed.
+   */
+  private void reply(long node, long boot, long at, boolean hasNoVote) {
+    pendingReplies.add(
+        new PendingReply(
             state.writes.issued(),
             node,
             new StartMessage.StartKnown(state.term, boot, at, hasNoVote)));
     persisted();
   }
 
-  /** More writes are durable: sends the answers that waited for them. */
+  /**
+   * Sends the replies whose writes have become durable.
+   */
   void persisted() {
-    while (!answers.isEmpty() && answers.peek().write <= state.writes.persisted()) {
-      Answer due = answers.remove();
+    while (!pendingReplies.isEmpty() && pendingReplies.peek().write <= state.writes.persisted()) {
+      PendingReply due = pendingReplies.remove();
       state.out.sendStart(due.to, due.message);
     }
   }
 
   /**
-   * Another node has started.
-   *
-   * @param isLeader whether this node leads
-   * @param isReady whether it also knows the latest committed membership
+   * Handles a peer's announcement of its boot number.
+   * 
+   * <p>The recorded boot of a voter is replaced only if the voter remembers it, or has a later non-voter index that makes it obsolete. Replacing it in any other case would destroy the evidence of a data loss, so this node replies with the recorded boot for the voter to check. The boot of a non-voter is always accepted, since no quorum depends on it.
+   * @param isLeader whether this node is the leader
+   * @param isReady whether it has also committed an entry of its term, so that its committed membership is current
    */
   void onStarted(long from, StartMessage.Started started, boolean isLeader, boolean isReady) {
-    other(from).isOlder = false;
-    // The commit index may be an old one. So the last membership counts too: by that this node
-    // would ask for votes.
-    boolean votes =
+    peer(from).isOlderRelease = false;
+    // The commit index may be stale, so also check the latest configuration, which is the one that
+    // this node would use in an election.
+    boolean isVoter =
         state.log.membershipAt(state.commitIndex).quorum().voters().contains(from)
             || state.log.membership().quorum().voters().contains(from);
     Starts.Known known = starts.others().get(from);
     if (known == null
-        || !votes
+        || !isVoter
         || known.boot() == started.boot()
         || known.boot() == started.remembered()
         || started.since() > known.at()) {
@@ -259,103 +285,110 @@ final class IncarnationHandshake {
         at = Math.max(at, known.at());
       } else {
         at = Math.max(at, state.commitIndex);
-        if (isLeader && !votes && known != null) {
-          // Others have stored the earlier start at an index up to this one: see onStartKnown.
+        if (isLeader && !isVoter && known != null) {
+          // The new non-voter index must exceed the index at which peers recorded the previous
+          // boot, so that onStartKnown recognizes their records as obsolete.
           at = Math.max(at, known.at()) + 1;
         }
-        // It may have lost what it knew, so it has to store this node's start again.
-        other(from).knows = false;
+        // The peer may have lost its records, so it must confirm this node's boot again.
+        peer(from).isConfirmed = false;
       }
       store(starts.with(from, new Starts.Known(started.boot(), at)));
-      boolean isCertain = isReady && !votes && !awaitsEntry(from);
-      answer(from, started.boot(), isCertain ? state.commitIndex : 0, isLeader && !votes);
+      boolean isCertain = isReady && !isVoter && !awaitsEntry(from);
+      reply(from, started.boot(), isCertain ? state.commitIndex : 0, isLeader && !isVoter);
     } else if (!started.lost()) {
-      // An old message may ask, while the latest start is still being written.
-      answer(from, known.boot(), known.at(), false);
+      // This reply also waits for pending writes: a delayed announcement can arrive while the
+      // peer's latest boot is still being written.
+      reply(from, known.boot(), known.at(), false);
     }
   }
 
-  /** Whether a node without a vote is told so only after a further entry is committed. */
+  /**
+   * Returns whether another entry must be committed before a peer can be sent its non-voter index.
+   */
   boolean awaitsEntry(long node) {
     return knownAt(node) > state.commitIndex;
   }
 
-  /** Another node names the boot of this node that it has stored. */
-  void onStartKnown(long from, StartMessage.StartKnown answer) {
-    Other to = other(from);
-    if (answer.boot() == state.boot) {
-      if (answer.hasNoVote() && lacksSince() && answer.at() > 0) {
-        store(starts.since(answer.at(), state.self, state.boot));
-        // All must know it before this node votes again: see Known.at.
-        others.forEach(each -> each.knows = false);
+  /**
+   * Handles a peer's reply, which carries the boot number that the peer has recorded for this node. The current boot completes the handshake, and a remembered earlier boot is echoed in a new announcement. An unknown boot means that this node has lost data, unless the reply is stale.
+   */
+  void onStartKnown(long from, StartMessage.StartKnown reply) {
+    Peer to = peer(from);
+    if (reply.boot() == state.boot) {
+      if (reply.hasNoVote() && lacksNonVoterIndex() && reply.at() > 0) {
+        store(starts.since(reply.at(), state.self, state.boot));
+        // Each peer must record the new index before this node sends it a vote; see Starts.Known.
+        others.forEach(each -> each.isConfirmed = false);
       }
       Message held = to.held;
-      to.knows = true;
-      to.deniesVote = answer.hasNoVote();
-      to.isOlder = answer.at() == StartMessage.StartKnown.NOT_STORED;
+      to.isConfirmed = true;
+      to.reportsNonVoter = reply.hasNoVote();
+      to.isOlderRelease = reply.at() == StartMessage.StartKnown.NOT_STORED;
       to.held = null;
       if (held != null && held.term() == state.term && !starts.lost()) {
         state.out.send(from, held);
       }
-    } else if (starts.remembers(answer.boot())) {
-      to.knows = false;
-      ask(to, answer.boot(), 0);
-    } else if (to.knows || answer.at() < starts.since()) {
-      // It answers an old message, or a late one has made it store an older start again.
-      to.knows = false;
-      ask(to, 0, 0);
+    } else if (starts.remembers(reply.boot())) {
+      to.isConfirmed = false;
+      announce(to, reply.boot(), 0);
+    } else if (to.isConfirmed || reply.at() < starts.since()) {
+      // The reply is stale, or a delayed announcement made the peer record an obsolete boot.
+      to.isConfirmed = false;
+      announce(to, 0, 0);
     } else if (!starts.lost()) {
       state.inDoubt = true;
-      others.forEach(each -> each.knows = false);
+      others.forEach(each -> each.isConfirmed = false);
       store(starts.lost(true));
     }
   }
 
   /**
-   * After a heartbeat: while data is lost, the leader has to know, until it has made this node a
-   * learner that becomes a voter.
+   * Responds to a heartbeat with an announcement for as long as this node needs the leader to readmit it or to send it a non-voter index.
    */
-  void tellOfLoss(long leader, long round) {
-    if (starts.lost() || wantsSince(leader)) {
-      ask(other(leader), 0, round);
+  void reportDataLoss(long leader, long round) {
+    if (starts.lost() || needsNonVoterIndex(leader)) {
+      announce(peer(leader), 0, round);
     }
   }
 
   /**
-   * Whether this node has no vote, and does not know yet since when. Others may know an earlier
-   * node with its id, or have been told of a start that its directory, an older copy, does not
-   * hold: they would take that for a loss once it votes.
+   * Returns whether this node is not a voter and still needs its non-voter index. Peers may have recorded a boot that it does not remember, from an earlier node with the same id or from before its directory was restored. Without the index, such a record would be mistaken for a new data loss after its promotion.
    */
-  private boolean wantsSince(long leader) {
-    boolean votes = state.log.membership().quorum().voters().contains(state.self);
-    return isDenied(leader) || (isUsed && lacksSince() && !votes);
+  private boolean needsNonVoterIndex(long leader) {
+    boolean isVoter = state.log.membership().quorum().voters().contains(state.self);
+    return awaitsNonVoterIndex(leader) || (isEnabled && lacksNonVoterIndex() && !isVoter);
   }
 
   /**
-   * Whether entries of a leader may be stored. They can end with an old membership in which this
-   * node has a vote, and it must know by then that it has lost that one: see {@link #isOutdated}. A
-   * node in doubt does not vote anyway.
+   * Returns whether this node may store entries from a leader. A prefix of the log can end in an obsolete configuration in which this node is a voter, so a non-voter must first have its non-voter index, which keeps it from acting on that configuration ({@link #isOutdated}). A node in doubt is exempt because it does not vote.
    */
-  boolean mayTakeEntries(long leader) {
-    return state.inDoubt || !isUsed || (other(leader).knows && !isDenied(leader));
+  boolean mayAcceptEntries(long leader) {
+    return state.inDoubt || !isEnabled || (peer(leader).isConfirmed && !awaitsNonVoterIndex(leader));
   }
 
-  /** Whether a leader has said that this node has no vote, but not since when. */
-  boolean isDenied(long leader) {
-    return isUsed && other(leader).deniesVote && lacksSince();
+  /**
+   * Returns whether the leader has reported that this node is not a voter, but has not sent the non-voter index yet.
+   */
+  boolean awaitsNonVoterIndex(long leader) {
+    return isEnabled && peer(leader).reportsNonVoter && lacksNonVoterIndex();
   }
 
-  private boolean lacksSince() {
+  private boolean lacksNonVoterIndex() {
     return starts.since() == 0 || bootOf(state.self) != state.boot;
   }
 
-  /** Whether a leader may give this node a vote. */
-  boolean mayGetVote(long leader) {
-    return !wantsSince(leader) || other(leader).isOlder;
+  /**
+   * Returns whether the handshake allows the leader to promote this node to voter.
+   */
+  boolean mayBePromoted(long leader) {
+    return !needsNonVoterIndex(leader) || peer(leader).isOlderRelease;
   }
 
-  /** Ends the loss once the leader has made this node a learner that becomes a voter. */
-  void endLoss() {
+  /**
+   * Clears the data-loss flag once a committed configuration, at or after the non-voter index, lists this node as a voter or as a learner awaiting promotion.
+   */
+  void maybeFinishReadmission() {
     if (!starts.lost() || starts.since() == 0 || state.commitIndex < starts.since()) {
       return;
     }
@@ -365,8 +398,10 @@ final class IncarnationHandshake {
     }
   }
 
-  /** This node leads, and has taken the others in again. */
-  void endAlone() {
+  /**
+   * Ends a forced recovery, after which this node needs a regular quorum to be elected.
+   */
+  void endForcedRecovery() {
     store(starts.alone(false));
   }
 }

@@ -16,7 +16,7 @@ import io.quorate.raft.progress.Progress;
 final class Leader {
   private final CoreState state;
   private final Reads reads;
-  private final IncarnationHandshake starts;
+  private final IncarnationHandshake handshake;
   private final Lease lease;
   final Followers followers;
   private final Reconfiguration reconfiguration;
@@ -28,44 +28,48 @@ final class Leader {
   private long round;
   private long nextHeartbeat;
 
-  /** When followers were last told the commit index, or are about to be by the next entries. */
-  private long noticedAt;
+  /**
+   * The start of the current {@link CoreConfig#commitNoticeDelay}: when the commit index was last sent, or left to be piggybacked on the next entries.
+   */
+  private long commitSentAt;
 
   /**
-   * The last entry that had been appended at the end of a turn, and when there last was a new one.
+   * The last log index as of the previous turn, and the time at which it last changed.
    */
   private long seenIndex;
 
   private long seenAt;
 
-  Leader(CoreState state, Reads reads, IncarnationHandshake starts) {
+  Leader(CoreState state, Reads reads, IncarnationHandshake handshake) {
     this.state = state;
     this.reads = reads;
-    this.starts = starts;
-    followers = new Followers(state, starts);
+    this.handshake = handshake;
+    followers = new Followers(state, handshake);
     lease = new Lease(state);
     handover = new LeadershipTransfer(state, followers, lease);
     reconfiguration = new Reconfiguration(state, followers);
     firstOfTerm = state.log.lastIndex() + 1;
     state.append(new Payload.NewTerm());
-    if (starts.isAlone()) {
-      reconfiguration.beginAlone();
+    if (handshake.isForcedRecovery()) {
+      reconfiguration.beginForcedRecovery();
     }
     heartbeat();
   }
 
-  /** Whether an entry of this term is committed. */
+  /**
+   * Returns whether an entry of this term is committed. Until then the commit index may lag behind that of the previous leader, so a read could be stale (paper §8), and a membership change could compete with an uncommitted one from an earlier term.
+   */
   boolean isReady() {
     return state.commitIndex >= firstOfTerm;
   }
 
   void propose(Payload.Commands commands) {
     long waiting = state.log.bytes(state.commitIndex + 1, state.log.lastIndex());
-    if (handover.isUnderWay()) {
+    if (handover.isInProgress()) {
       state.out.refused(TRANSFERRING);
     } else if (!state.log.membership().members().contains(state.self)) {
       state.out.refused(Refusal.NOT_LEADER);
-    } else if (followers.lackRoom()) {
+    } else if (followers.quorumLacksDiskSpace()) {
       state.out.refused(Refusal.NO_ROOM);
     } else if (waiting > 0
         && waiting + commands.sizeBytes() + EntryBatch.OVERHEAD_BYTES
@@ -77,14 +81,14 @@ final class Leader {
   }
 
   void change(Input.ChangeMembership change) {
-    if (handover.isUnderWay()) {
+    if (handover.isInProgress()) {
       state.out.refused(TRANSFERRING);
     } else if (!isReady()) {
       state.out.refused(NOT_READY);
-    } else if (reconfiguration.isUnderWay()) {
+    } else if (reconfiguration.isInProgress()) {
       state.out.refused(CHANGE_IN_PROGRESS);
     } else {
-      reconfiguration.ask(change.changes());
+      reconfiguration.request(change.changes());
     }
   }
 
@@ -97,7 +101,7 @@ final class Leader {
     if (progress == null || !followers.isLatest(progress, ack.boot())) {
       return;
     }
-    followers.heard(progress);
+    followers.recordResponse(progress);
     if (ack.matchIndex() > state.log.lastIndex()) {
       Invariant.require(
           false, "acknowledged beyond the log", ack.matchIndex(), state.log.lastIndex());
@@ -116,14 +120,13 @@ final class Leader {
   }
 
   private void promote(Progress learner) {
-    if (isReady() && !handover.isUnderWay()) {
+    if (isReady() && !handover.isInProgress()) {
       reconfiguration.promote(learner);
     }
   }
 
   /**
-   * Whether a message with a commit index of this term has reached the follower together with all
-   * entries up to there: that ends its doubt ({@link Restored#inDoubt}), so that it can vote.
+   * Returns whether an acknowledgement shows that the follower holds all entries up to a commit index of this term. Such a follower is no longer {@linkplain Restored#inDoubt in doubt}, and is able to vote.
    */
   private boolean isComplete(Message.AppendAck ack) {
     return ack.commitIndex() >= firstOfTerm
@@ -131,46 +134,47 @@ final class Leader {
   }
 
   /**
-   * Whether a member that has lost data is in a later term. It sends no other message that would
-   * tell, and only a leader of its term or a later one can take it in again.
+   * Returns whether a member that has lost data reports a higher term, in which case this leader must step down. The member sends no Raft message that would reveal its term, and it rejects entries from a lower term, so it could otherwise never be readmitted.
    */
   boolean isOutdatedBy(long from, StartMessage.Started started) {
     return started.lost() && started.term() > state.term && followers.of(from) != null;
   }
 
-  /** A node has started: what it acknowledged before does not count. */
+  /**
+   * Handles a member's boot announcement: discards its acknowledgements from earlier boots and, if it reports data loss, advances its readmission.
+   */
   void onStarted(long from, StartMessage.Started started) {
     followers.started(from);
     Progress progress = followers.of(from);
     if (progress != null) {
       progress.tookIn(started.since());
     }
-    if (isReady() && starts.awaitsEntry(from)) {
-      reconfiguration.commitMore(from);
+    if (isReady() && handshake.awaitsEntry(from)) {
+      reconfiguration.appendNoOpFor(from);
     }
-    if (!started.lost() || progress == null || isLate(started, progress)) {
+    if (!started.lost() || progress == null || isStaleLossReport(started, progress)) {
       return;
     }
     if (started.since() == 0) {
       followers.lost(from);
       advanceCommit();
     }
-    if (isReady() && !handover.isUnderWay()) {
-      reconfiguration.takeInAgain(from, started.since());
+    if (isReady() && !handover.isInProgress()) {
+      reconfiguration.readmit(from, started.since());
     }
   }
 
   /**
-   * Whether a node may have said that it lost data before it was taken in again. While it has a
-   * vote, it answers each heartbeat either with that or as usual. Once it knows since when it had
-   * none, it does not say any more that it does not know.
+   * Returns whether a report of data loss may predate the member's readmission. Acting on such a report would demote a healthy voter, and could let this leader commit without it.
+   * 
+   * <p>Heartbeat rounds order the reports. A voter responds to a heartbeat with either a report or a regular acknowledgement, so a report without a non-voter index is current only if its round is later than both the last acknowledged round and the round in which the member last reported such an index.
    */
-  private boolean isLate(StartMessage.Started started, Progress progress) {
-    long answered =
+  private boolean isStaleLossReport(StartMessage.Started started, Progress progress) {
+    long minimumRound =
         started.since() == 0
             ? Math.max(progress.round(), progress.tookInRound()) + 1
             : Math.max(1, progress.round());
-    return started.term() != state.term || started.round() < answered;
+    return started.term() != state.term || started.round() < minimumRound;
   }
 
   void onReject(long from, Message.AppendReject reject) {
@@ -178,7 +182,7 @@ final class Leader {
     if (progress == null || !followers.isLatest(progress, reject.boot())) {
       return;
     }
-    followers.heard(progress);
+    followers.recordResponse(progress);
     // If the follower's log ends before the first entry that is left here, no entry can match.
     long common =
         reject.hintIndex() < state.log.baseIndex()
@@ -201,11 +205,11 @@ final class Leader {
     if (progress == null) {
       return;
     }
-    followers.heard(progress);
+    followers.recordResponse(progress);
     progress.heartbeatAnswered(
         ack.round(), ack.priority(), state.log.lastIndex(), state.commitIndex);
     confirmRounds();
-    // Another change may have been under way when it had caught up.
+    // Retry the promotion: another change may have been in progress when the learner caught up.
     promote(progress);
   }
 
@@ -230,16 +234,18 @@ final class Leader {
   }
 
   /**
-   * Advances the commit index to the last entry that a quorum has, if it is of this term; §5.4.2 of
-   * the paper.
+   * Advances the commit index to the last entry that is durable on a quorum, provided that the entry is from the current term.
+   * 
+   * <p>An entry from an earlier term must not be committed by counting replicas. Even if a majority stores it, a node whose last entry has a higher term can still win an election and overwrite it (paper §5.4.2, Figure 8). Once an entry of the current term is on a majority, no such node can win, and all preceding entries are committed with it. This is why a new leader appends an empty entry.
    */
   void advanceCommit() {
-    long agreed = followers.quorum().committed(followers::match);
-    if (agreed > state.commitIndex && state.log.term(agreed) == state.term) {
-      state.commitTo(agreed);
+    long quorumIndex = followers.quorum().committed(followers::match);
+    if (quorumIndex > state.commitIndex && state.log.term(quorumIndex) == state.term) {
+      state.commitTo(quorumIndex);
       reconfiguration.committed();
-      if (starts.isAlone() && !reconfiguration.isUnderWay()) {
-        starts.endAlone(); // Not before: after a crash, the log may not have the membership.
+      if (handshake.isForcedRecovery() && !reconfiguration.isInProgress()) {
+        // Only now is the forced configuration committed, and certain to survive a crash.
+        handshake.endForcedRecovery();
       }
     }
   }
@@ -249,23 +255,23 @@ final class Leader {
     if (state.now - nextHeartbeat >= 0) {
       heartbeat();
     }
-    // Checked on every tick, not with the heartbeats: heartbeats that confirm reads postpone the
-    // regular ones for as long as reads come.
-    if (!hearsQuorum()) {
+    // CheckQuorum (thesis §6.2): a partitioned leader steps down. This runs on every tick, because
+    // a steady stream of ReadIndex heartbeats postpones the regular heartbeat indefinitely.
+    if (!isQuorumActive()) {
       return false;
     }
-    state.heardNanos = state.now;
+    state.leaderContactNanos = state.now;
     if (state.isMachineStuck) {
       handover.toVoterThatCanServe();
     } else if (state.hasRoom) {
       handover.toHigherPriority();
     } else {
-      handover.toVoterWithRoom();
+      handover.toVoterWithDiskSpace();
     }
     return handover.tick();
   }
 
-  private boolean hearsQuorum() {
+  private boolean isQuorumActive() {
     return followers.isQuorum(followers::isActive);
   }
 
@@ -285,7 +291,7 @@ final class Leader {
   boolean endOfTurn() {
     if (reads.needsRound() && isReady()) {
       if (lease.isHeld()) {
-        reads.answerAll();
+        reads.confirmAll();
       } else {
         heartbeat();
         reads.begin(round);
@@ -294,16 +300,16 @@ final class Leader {
     if (reads.hasRounds()) {
       confirmRounds();
     }
-    boolean tell =
-        reads.takeOthersAnswered()
-            || state.now - noticedAt >= state.config.commitNoticeDelay().toNanos();
+    boolean sendCommit =
+        reads.takeRepliedToFollower()
+            || state.now - commitSentAt >= state.config.commitNoticeDelay().toNanos();
     for (Progress each : followers.all()) {
-      replicate(each, tell);
+      replicate(each, sendCommit);
     }
-    if (isInStream() || tell) {
-      noticedAt = state.now;
+    if (isAppendingSteadily() || sendCommit) {
+      commitSentAt = state.now;
     }
-    if (reconfiguration.isOut()) {
+    if (reconfiguration.isSelfRemoved()) {
       handover.leave();
       return false;
     }
@@ -311,10 +317,9 @@ final class Leader {
   }
 
   /**
-   * Whether this turn has appended entries soon after others. The next ones are then expected as
-   * soon, and will carry the commit index of these.
+   * Returns whether this turn appended entries shortly after the previous append. More entries are then likely to follow, and the commit index can be piggybacked on them.
    */
-  private boolean isInStream() {
+  private boolean isAppendingSteadily() {
     if (state.log.lastIndex() == seenIndex) {
       return false;
     }
@@ -325,7 +330,7 @@ final class Leader {
   }
 
   /** Sends entries to a follower, as many as its window allows. */
-  private void replicate(Progress to, boolean tell) {
+  private void replicate(Progress to, boolean sendCommit) {
     if (to.needsNudge()) {
       send(to, to.next() - 1);
     }
@@ -335,8 +340,8 @@ final class Leader {
         return;
       }
       if (to.next() > state.log.lastIndex()) {
-        boolean news = to.sentCommit() < state.commitIndex && tell;
-        if (to.state() == Progress.State.PROBE || news) {
+        boolean hasNewCommit = to.sentCommit() < state.commitIndex && sendCommit;
+        if (to.state() == Progress.State.PROBE || hasNewCommit) {
           send(to, to.next() - 1);
         }
         return;
@@ -364,7 +369,7 @@ final class Leader {
 
   /** Sends a snapshot to a follower, unless that is unreachable. */
   private void sendSnapshot(Progress to) {
-    if (followers.isActive(to.node()) && starts.mayTalkTo(to.node(), null)) {
+    if (followers.isActive(to.node()) && handshake.maySendTo(to.node(), null)) {
       SnapshotMark mark = state.snapshot;
       to.snapshot(mark.index());
       state.out.sendSnapshot(to.node(), state.term, mark.index(), to.boot());
@@ -375,7 +380,7 @@ final class Leader {
    * The last entry that no active follower needs any more, so that the log may be compacted up to
    * it.
    */
-  long wantedFrom() {
+  long minActiveMatchIndex() {
     long wanted = state.log.lastIndex();
     for (Progress each : followers.all()) {
       if (followers.isActive(each.node())) {

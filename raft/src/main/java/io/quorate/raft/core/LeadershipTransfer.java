@@ -4,9 +4,7 @@ import io.quorate.raft.progress.Progress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leadership transfer (thesis §3.10): the leader refuses new proposals, brings the target up to
- * date and then tells it to campaign at once. Started by a request, by a stuck state machine, by a
- * disk that hangs or is full, or because a voter of higher priority has caught up.
+ * Leadership transfer (thesis §3.10): the leader rejects new proposals, brings the target's log up to date and then sends it {@link Message.TimeoutNow}, which starts an election immediately. A transfer is triggered by a request, a stuck state machine, a stalled or full disk, or a voter of higher priority that has caught up.
  */
 final class LeadershipTransfer {
   private final CoreState state;
@@ -16,12 +14,11 @@ final class LeadershipTransfer {
   /** The target; 0 while no transfer is in progress. */
   private long to;
 
-  private boolean told;
+  private boolean isTimeoutNowSent;
   private long deadline;
 
   /**
-   * The earliest time of the next transfer to a voter of higher priority: a failed attempt is not
-   * repeated at once.
+   * The earliest time of the next automatic transfer, which provides a backoff after a failed attempt.
    */
   private long nextAttempt;
 
@@ -32,7 +29,7 @@ final class LeadershipTransfer {
     nextAttempt = state.now + state.electionNanos();
   }
 
-  boolean isUnderWay() {
+  boolean isInProgress() {
     return to != 0;
   }
 
@@ -49,39 +46,42 @@ final class LeadershipTransfer {
 
   private void start(Progress target) {
     to = target.node();
-    told = false;
+    isTimeoutNowSent = false;
     deadline = state.now + state.electionNanos();
     caughtUp(target);
   }
 
-  /** Tells the target to campaign once its log is complete. */
+  /**
+   * Sends {@code TimeoutNow} if this follower is the target and its log is up to date.
+   */
   void caughtUp(@Nullable Progress progress) {
     if (progress != null && progress.node() == to && progress.match() == state.log.lastIndex()) {
-      tell();
+      sendTimeoutNow();
     }
   }
 
-  private void tell() {
-    if (!told) {
-      told = true;
-      lease.giveUp();
+  private void sendTimeoutNow() {
+    if (!isTimeoutNowSent) {
+      isTimeoutNowSent = true;
+      lease.revoke();
       state.send(to, new Message.TimeoutNow(state.term));
     }
   }
 
   /**
-   * Tells the voter with the most complete log to campaign at once, because this node cannot stay
-   * leader. The group need not wait for an election timeout.
+   * Sends {@code TimeoutNow} to the best successor without waiting for it to catch up, because this node cannot stay leader. This spares the group an election timeout.
    */
   void leave() {
     Progress best = followers.best();
     if (to == 0 && best != null) {
       start(best);
-      tell();
+      sendTimeoutNow();
     }
   }
 
-  /** Ends an attempt that took too long; returns whether this node may stay leader. */
+  /**
+   * Aborts a transfer that has timed out, and reacts to a stalled disk; returns whether this node may stay leader.
+   */
   boolean tick() {
     if (to != 0 && state.now - deadline >= 0) {
       to = 0;
@@ -101,7 +101,9 @@ final class LeadershipTransfer {
     return true;
   }
 
-  /** If a command is slow on every node, no voter can serve, and an election would not help. */
+  /**
+   * Transfers leadership to a voter whose state machine is keeping up. If a command is slow on every node, there is no such voter, and an election would not help.
+   */
   void toVoterThatCanServe() {
     Progress best = followers.best();
     if (to == 0
@@ -124,14 +126,16 @@ final class LeadershipTransfer {
     }
   }
 
-  /** Only where the others can commit without this node; otherwise it stays, and serves reads. */
-  void toVoterWithRoom() {
+  /**
+   * Transfers leadership away from a full disk, provided that the other voters can commit without this node. Otherwise it stays leader and continues to serve reads.
+   */
+  void toVoterWithDiskSpace() {
     Progress best =
-        followers.best(state.log.membership().voters().filter(followers::takesCommands));
+        followers.best(state.log.membership().voters().filter(followers::acceptsCommands));
     if (to == 0
         && best != null
         && state.now - nextAttempt >= 0
-        && followers.isQuorum(followers::takesCommands)) {
+        && followers.isQuorum(followers::acceptsCommands)) {
       start(best);
     }
   }

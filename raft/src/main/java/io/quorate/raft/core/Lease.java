@@ -8,12 +8,10 @@ import java.util.Deque;
  *
  * <pre>
  *   until = sent(r) + electionTimeout / (1 + clockDriftMax)
- *   where r is the last heartbeat round that a quorum has answered
+ *   where r is the last heartbeat round that a quorum has acknowledged
  * </pre>
  *
- * <p>A node that answered round r received it after it was sent, and denies its vote to all
- * candidates for an election timeout of its own clock. The lease also expires while this process is
- * paused, since the clock goes on. Source: thesis §6.4.1.
+ * <p>A node that acknowledged round r received it after it was sent, and then ignores candidates for one election timeout on its own clock. Every election quorum includes such a node, so no new leader can commit a write that a lease read would miss (thesis §6.4.1). The lease is measured from the time of sending because the response may be delayed arbitrarily. It also expires while this process is paused, since the clock keeps running.
  */
 final class Lease {
   private record Sent(long round, long at) {}
@@ -22,7 +20,7 @@ final class Lease {
   private final Deque<Sent> sent = new ArrayDeque<>();
   private final long lengthNanos;
   private long untilNanos = Long.MIN_VALUE;
-  private boolean given;
+  private boolean isRevoked;
 
   Lease(CoreState state) {
     this.state = state;
@@ -40,16 +38,15 @@ final class Lease {
   }
 
   /**
-   * Ends the lease for the rest of this term: another node was told to take over, and may do so at
-   * any time, however late that message arrives.
+   * Revokes the lease for the rest of this term. The target of a leadership transfer bypasses leader stickiness, and its {@code TimeoutNow} may be delayed arbitrarily. It could therefore be elected during any later lease, even after the transfer has timed out, and lease reads would be stale.
    */
-  void giveUp() {
-    given = true;
+  void revoke() {
+    isRevoked = true;
   }
 
   boolean isHeld() {
     return state.config.leases() == CoreConfig.Leases.ON
-        && !given
+        && !isRevoked
         && untilNanos != Long.MIN_VALUE
         && state.now - untilNanos < 0;
   }

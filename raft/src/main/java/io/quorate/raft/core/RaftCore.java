@@ -39,7 +39,7 @@ public final class RaftCore {
   private final Elections elections;
   private final Follower follower;
   private final Reads reads;
-  private final IncarnationHandshake starts;
+  private final IncarnationHandshake handshake;
   private final HandshakeGate gate;
   private @Nullable Leader leader;
 
@@ -55,10 +55,10 @@ public final class RaftCore {
     requireNonNull(restored, "restored");
     requireNonNull(random, "random");
     state = new CoreState(config, restored, random, nowNanos);
-    starts = new IncarnationHandshake(state, restored.starts());
-    gate = new HandshakeGate(starts);
-    elections = new Elections(state, starts);
-    follower = new Follower(state, starts);
+    handshake = new IncarnationHandshake(state, restored.starts());
+    gate = new HandshakeGate(handshake);
+    elections = new Elections(state, handshake);
+    follower = new Follower(state, handshake);
     reads = new Reads(state);
   }
 
@@ -76,7 +76,7 @@ public final class RaftCore {
       refuse(input);
       return;
     }
-    starts.tellAll();
+    handshake.announceToAll();
     switch (input) {
       case Input.Tick tick -> tick();
       case Input.EndOfTurn end -> endOfTurn();
@@ -133,10 +133,10 @@ public final class RaftCore {
   }
 
   private void end() {
-    starts.endLoss();
-    follower.endDoubt();
+    handshake.maybeFinishReadmission();
+    follower.maybeFinishRecovery();
     state.advanceApply();
-    state.tellRole();
+    state.reportRole();
   }
 
   /**
@@ -153,36 +153,38 @@ public final class RaftCore {
     switch (message) {
       case StartMessage.Started started -> {
         if (leader != null && leader.isOutdatedBy(from, started)) {
-          follow(started.term(), 0);
+          becomeFollower(started.term(), 0);
         }
-        starts.onStarted(from, started, leader != null, leader != null && leader.isReady());
+        handshake.onStarted(from, started, leader != null, leader != null && leader.isReady());
         if (leader != null) {
           leader.onStarted(from, started);
         } else if (started.lost() && started.since() == 0) {
           onLost(from, started.term());
         }
       }
-      case StartMessage.StartKnown answer -> {
-        starts.onStartKnown(from, answer);
-        if (leader != null && starts.isLost()) {
-          follow(state.term, 0);
+      case StartMessage.StartKnown reply -> {
+        handshake.onStartKnown(from, reply);
+        if (leader != null && handshake.isLost()) {
+          becomeFollower(state.term, 0);
         }
       }
     }
     end();
   }
 
-  /** A voter cannot vote for this candidate, because it has lost data. */
+  /**
+   * Handles a voter's report that it has lost data and abstains. A candidate counts only reports from its own term, because the voter may have been readmitted since an earlier report, and have voted for another node.
+   */
   private void onLost(long voter, long term) {
     boolean isCandidate = state.role == Role.CANDIDATE || state.role == Role.PRE_CANDIDATE;
     if (!isCandidate || !state.log.membership().quorum().voters().contains(voter)) {
       return;
     }
     if (term > state.term) {
-      follow(term, 0);
+      becomeFollower(term, 0);
     } else if ((term == state.term || state.role == Role.PRE_CANDIDATE)
         && elections.onLost(voter)) {
-      lead();
+      becomeLeader();
     }
   }
 
@@ -199,7 +201,7 @@ public final class RaftCore {
   private void tick() {
     if (leader != null) {
       if (!leader.tick()) {
-        follow(state.term, 0);
+        becomeFollower(state.term, 0);
       }
     } else if (state.isElectionDue()) {
       elections.preCampaign();
@@ -208,18 +210,18 @@ public final class RaftCore {
 
   private void endOfTurn() {
     if (leader == null) {
-      reads.ask();
+      reads.request();
     } else if (!leader.endOfTurn()) {
-      follow(state.term, 0);
+      becomeFollower(state.term, 0);
     }
   }
 
   private void persisted(long write) {
     state.writes.persisted(write, state.out);
-    starts.persisted();
+    handshake.persisted();
     follower.persisted();
     if (elections.isOwnVoteDue() && elections.onReply(state.self, true)) {
-      lead();
+      becomeLeader();
     }
     if (leader != null) {
       leader.advanceCommit();
@@ -228,12 +230,12 @@ public final class RaftCore {
 
   private void fail() {
     state.failed = true;
-    follow(state.term, 0);
+    becomeFollower(state.term, 0);
     reads.refuseAll(Refusal.STORAGE_FAILED);
-    state.tellRole();
+    state.reportRole();
   }
 
-  private void follow(long term, long leaderId) {
+  private void becomeFollower(long term, long leaderId) {
     boolean changes = leader != null || term != state.term || leaderId != state.leader;
     leader = null;
     state.become(Role.FOLLOWER, term, term > state.term ? 0 : state.vote, leaderId);
@@ -242,27 +244,27 @@ public final class RaftCore {
     }
   }
 
-  private void lead() {
+  private void becomeLeader() {
     state.become(Role.LEADER, state.term, state.vote, state.self);
-    state.heardNanos = state.now;
+    state.leaderContactNanos = state.now;
     reads.startOver();
-    leader = new Leader(state, reads, starts);
+    leader = new Leader(state, reads, handshake);
   }
 
   private void receive(long from, Message message) {
     if (message.term() > state.term) {
-      if (!meet(from, message)) {
+      if (!onHigherTerm(from, message)) {
         return;
       }
     } else if (message.term() < state.term) {
-      answerThePast(from, message);
+      onStaleTerm(from, message);
       return;
     }
     switch (message) {
-      case Message.PreVote ask -> elections.onPreVote(from, ask);
-      case Message.RequestVote ask -> elections.onRequestVote(from, ask);
+      case Message.PreVote request -> elections.onPreVote(from, request);
+      case Message.RequestVote request -> elections.onRequestVote(from, request);
       case Message.PreVoteReply reply -> {
-        // A grant for the current term answers an earlier pre-vote.
+        // A pre-vote is for the next term, so a grant for the current term is stale.
         if (state.role == Role.PRE_CANDIDATE
             && (!reply.granted() || reply.term() == state.term + 1)) {
           elections.onReply(from, reply.granted());
@@ -270,23 +272,23 @@ public final class RaftCore {
       }
       case Message.VoteReply reply -> {
         if (state.role == Role.CANDIDATE && elections.onReply(from, reply.granted())) {
-          lead();
+          becomeLeader();
         }
       }
       case Message.Append append -> {
-        hear(from);
+        acceptLeader(from);
         follower.onAppend(from, append);
       }
       case Message.InstallSnapshot install -> {
-        hear(from);
+        acceptLeader(from);
         follower.onInstallSnapshot(from, install);
       }
       case Message.Heartbeat heartbeat -> {
         state.nextPriority = heartbeat.priority();
-        hear(from);
+        acceptLeader(from);
         state.send(from, new Message.HeartbeatAck(state.term, heartbeat.round(), state.priority()));
-        follower.tellOfStart(from);
-        starts.tellOfLoss(from, heartbeat.round());
+        follower.reportRestart(from);
+        handshake.reportDataLoss(from, heartbeat.round());
       }
       case Message.TimeoutNow now -> {
         if (from == state.leader && leader == null) {
@@ -302,7 +304,7 @@ public final class RaftCore {
       case Message.AppendAck ack -> forLeader(from, ack);
       case Message.AppendReject reject -> forLeader(from, reject);
       case Message.HeartbeatAck ack -> forLeader(from, ack);
-      case Message.ReadIndex ask -> forLeader(from, ask);
+      case Message.ReadIndex request -> forLeader(from, request);
     }
   }
 
@@ -315,59 +317,66 @@ public final class RaftCore {
       case Message.AppendAck ack -> leader.onAck(from, ack);
       case Message.AppendReject reject -> leader.onReject(from, reject);
       case Message.HeartbeatAck ack -> leader.onHeartbeatAck(from, ack);
-      case Message.ReadIndex ask -> reads.asked(from, ask.request());
+      case Message.ReadIndex request -> reads.onRequest(from, request.request());
       default -> throw new IllegalArgumentException("message: " + message);
     }
   }
 
-  /** Notes a message from the leader of this term. */
-  private void hear(long from) {
+  /**
+   * Records a message from the leader of this term, and checks Election Safety: a term has at most one leader.
+   */
+  private void acceptLeader(long from) {
     Invariant.require(leader == null, "two leaders in one term", from, state.self);
     if (state.role != Role.FOLLOWER || state.leader != from) {
       Invariant.require(
           state.leader == 0 || state.leader == from, "two leaders in one term", from, state.leader);
-      follow(state.term, from);
+      becomeFollower(state.term, from);
     }
-    state.heard();
+    state.recordLeaderContact();
   }
 
-  /** Handles the higher term of a message; returns whether the message itself is to be handled. */
-  private boolean meet(long from, Message message) {
+  /**
+   * Adopts the higher term of a message and becomes a follower (paper §5.1); returns whether to process the message. Pre-vote requests and grants are exempt, because their term has not begun, and so are vote requests that leader stickiness ignores.
+   */
+  private boolean onHigherTerm(long from, Message message) {
     switch (message) {
-      case Message.PreVote ask -> {
+      case Message.PreVote request -> {
         return true;
       }
       case Message.PreVoteReply reply -> {
         if (!reply.granted()) {
-          follow(reply.term(), 0);
+          becomeFollower(reply.term(), 0);
         }
         return reply.granted() && reply.term() == state.term + 1;
       }
-      case Message.RequestVote ask -> {
-        if (!ask.transfer() && state.isLeaderProtected()) {
+      case Message.RequestVote request -> {
+        if (!request.transfer() && state.isLeaderProtected()) {
           return false;
         }
-        follow(ask.term(), 0);
+        becomeFollower(request.term(), 0);
         return true;
       }
-      case Message.Append append -> follow(append.term(), from);
-      case Message.Heartbeat heartbeat -> follow(heartbeat.term(), from);
-      case Message.InstallSnapshot install -> follow(install.term(), from);
-      default -> follow(message.term(), 0);
+      case Message.Append append -> becomeFollower(append.term(), from);
+      case Message.Heartbeat heartbeat -> becomeFollower(heartbeat.term(), from);
+      case Message.InstallSnapshot install -> becomeFollower(install.term(), from);
+      default -> becomeFollower(message.term(), 0);
     }
     return true;
   }
 
-  /** Answers a leader or candidate of an older term with the current term. */
-  private void answerThePast(long from, Message message) {
+  /**
+   * Rejects a request from an older term, replying with the current term so that the sender steps down (paper §5.1).
+   */
+  private void onStaleTerm(long from, Message message) {
     switch (message) {
-      case Message.PreVote ask -> state.send(from, new Message.PreVoteReply(state.term, false));
-      case Message.RequestVote ask -> state.send(from, new Message.VoteReply(state.term, false));
+      case Message.PreVote request -> state.send(from, new Message.PreVoteReply(state.term, false));
+      case Message.RequestVote request -> state.send(from, new Message.VoteReply(state.term, false));
       case Message.Append append -> state.send(from, new Message.TermIsOver(state.term));
       case Message.Heartbeat heartbeat -> state.send(from, new Message.TermIsOver(state.term));
       case Message.InstallSnapshot install -> state.send(from, new Message.TermIsOver(state.term));
-      // The question of a node that hears no leader, and may not campaign to learn the term.
-      case Message.ReadIndex ask when ask.request() == 0 ->
+      // A probe from a node that has no leader, and may be unable to learn the term by
+      // campaigning.
+      case Message.ReadIndex request when request.request() == 0 ->
           state.send(from, new Message.TermIsOver(state.term));
       default -> {}
     }
@@ -425,7 +434,7 @@ public final class RaftCore {
    * the last index.
    */
   public long settledIndex() {
-    return leader == null ? state.log.lastIndex() : leader.wantedFrom();
+    return leader == null ? state.log.lastIndex() : leader.minActiveMatchIndex();
   }
 
   /**
@@ -505,7 +514,7 @@ public final class RaftCore {
                 each.inflightBytes(),
                 each.isPaused(),
                 leader.followers.isActive(each.node()),
-                starts.hasAppeared(each.node()),
+                handshake.hasAppeared(each.node()),
                 leader.followers.lostVoters().contains(each.node())));
       }
     }

@@ -7,52 +7,51 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Linearizable reads without a log entry (ReadIndex, thesis §6.4): a leader notes its commit index
- * and then sends a round of heartbeats. Once a quorum has answered, it was still the leader, and a
- * node may serve the read as soon as it has applied the log up to the noted index. All reads of a
- * turn share a round. A follower requests the index from its leader; all its reads of a turn share
- * a request, which is repeated if no answer comes.
- *
- * <p>A read is answered only in the term in which it was confirmed, and only once an entry of that
- * term is committed: before that, the leader's commit index may be behind.
+ * Linearizable reads without a log entry (ReadIndex, thesis §6.4).
+ * 
+ * <p>A leader may have been deposed without noticing, and its state would then miss writes committed by its successor. It therefore records its commit index as the read index, and then sends a round of heartbeats. Acknowledgements from a quorum prove that no later leader existed when the read arrived, so any node may serve the read once it has applied the log up to the read index. A round that was sent before the read arrived proves nothing, and is never used.
+ * 
+ * <p>A read is confirmed only after the leader has committed an entry of its own term, because its commit index may be stale before that. Unconfirmed reads start again when the term or the leader changes.
+ * 
+ * <p>All reads of a turn share one heartbeat round. On a follower they share one request to the leader, which is retried until a response arrives.
  */
 final class Reads {
   /** The origin of a read: this node, or a follower. */
-  private record Asker(long node, long number) {}
+  private record Requester(long node, long number) {}
 
-  private record Round(long number, long index, List<Asker> askers) {}
+  private record Round(long number, long index, List<Requester> requesters) {}
 
   /**
    * A follower's request for the read index.
-   *
-   * @param patience how long an answer may take before it is sent again
+   * @param timeoutNanos how long to wait for a response before resending the request
    */
-  private record Question(long number, long sentAt, long patience, List<Long> reads) {}
+  private record IndexRequest(long number, long sentAt, long timeoutNanos, List<Long> reads) {}
 
-  /** More requests than a node sends between two restarts. */
-  private static final int START_SHIFT = 40;
+  /**
+   * The position of the boot number in a request id. The lower bits count the requests of one boot.
+   */
+  private static final int BOOT_SHIFT = 40;
 
   private final CoreState state;
-  private final List<Asker> waiting = new ArrayList<>();
+  private final List<Requester> waiting = new ArrayList<>();
   private final Deque<Round> rounds = new ArrayDeque<>();
-  private final Deque<Question> questions = new ArrayDeque<>();
+  private final Deque<IndexRequest> indexRequests = new ArrayDeque<>();
 
   /**
-   * Includes the boot, so that an answer to a request from before a restart is not taken for a new
-   * one.
+   * The id of the last request. It includes the boot number, so that a delayed response from before a restart cannot confirm a new read with a stale index.
    */
-  private long lastQuestion;
+  private long lastRequestId;
 
-  private int own;
+  private int localReads;
 
   /**
-   * Whether a follower was answered: it needs the current commit index soon, to serve its reads.
+   * Whether a read index was sent to a follower, which then needs the current commit index promptly to serve its reads.
    */
-  private boolean othersAnswered;
+  private boolean repliedToFollower;
 
   Reads(CoreState state) {
     this.state = state;
-    lastQuestion = (state.boot - 1) << START_SHIFT;
+    lastRequestId = (state.boot - 1) << BOOT_SHIFT;
   }
 
   void read(long read) {
@@ -61,18 +60,18 @@ final class Reads {
       for (int i = 0; i < others.size(); i++) {
         state.send(others.at(i), new Message.ReadIndex(state.term, 0));
       }
-    } else if (own >= state.config.readsMax()) {
+    } else if (localReads >= state.config.readsMax()) {
       state.out.readRefused(read, Refusal.TOO_MANY_READS);
     } else {
-      own++;
-      waiting.add(new Asker(state.self, read));
+      localReads++;
+      waiting.add(new Requester(state.self, read));
     }
   }
 
   /** Handles a follower's request. */
-  void asked(long from, long request) {
+  void onRequest(long from, long request) {
     if (waiting.size() < 2L * state.config.readsMax()) {
-      waiting.add(new Asker(from, request));
+      waiting.add(new Requester(from, request));
     }
   }
 
@@ -81,7 +80,9 @@ final class Reads {
     return !waiting.isEmpty();
   }
 
-  /** Whether reads wait for answers to a round. */
+  /**
+   * Returns whether any heartbeat round with reads is still waiting for a quorum.
+   */
   boolean hasRounds() {
     return !rounds.isEmpty();
   }
@@ -92,38 +93,44 @@ final class Reads {
     waiting.clear();
   }
 
-  /** Answers all waiting reads, without a round: this node is known to be the leader. */
-  void answerAll() {
-    for (Asker asker : waiting) {
-      answer(asker, state.commitIndex);
+  /**
+   * Confirms all waiting reads without a heartbeat round. The caller must hold a valid lease.
+   */
+  void confirmAll() {
+    for (Requester requester : waiting) {
+      confirm(requester, state.commitIndex);
     }
     waiting.clear();
   }
 
-  /** A quorum has answered all rounds up to this one. */
+  /**
+   * Confirms the reads of all rounds up to the given one, which a quorum has acknowledged.
+   */
   void confirmed(long round) {
     while (!rounds.isEmpty() && rounds.peek().number <= round) {
       Round done = rounds.remove();
-      for (Asker asker : done.askers) {
-        answer(asker, done.index);
+      for (Requester requester : done.requesters) {
+        confirm(requester, done.index);
       }
     }
   }
 
-  private void answer(Asker asker, long index) {
-    if (asker.node == state.self) {
-      own--;
-      state.out.readReady(asker.number, index);
+  private void confirm(Requester requester, long index) {
+    if (requester.node == state.self) {
+      localReads--;
+      state.out.readReady(requester.number, index);
     } else {
-      othersAnswered = true;
-      state.send(asker.node, new Message.ReadIndexReply(state.term, asker.number, index));
+      repliedToFollower = true;
+      state.send(requester.node, new Message.ReadIndexReply(state.term, requester.number, index));
     }
   }
 
-  /** Whether a follower was answered since the last call. */
-  boolean takeOthersAnswered() {
-    boolean any = othersAnswered;
-    othersAnswered = false;
+  /**
+   * Returns whether a read index was sent to a follower since the last call.
+   */
+  boolean takeRepliedToFollower() {
+    boolean any = repliedToFollower;
+    repliedToFollower = false;
     return any;
   }
 
@@ -132,54 +139,53 @@ final class Reads {
    * new leader.
    */
   void startOver() {
-    List<Asker> again = new ArrayList<>();
+    List<Requester> again = new ArrayList<>();
     for (Round round : rounds) {
-      again.addAll(round.askers);
+      again.addAll(round.requesters);
     }
-    for (Question question : questions) {
-      question.reads.forEach(read -> again.add(new Asker(state.self, read)));
+    for (IndexRequest pending : indexRequests) {
+      pending.reads.forEach(read -> again.add(new Requester(state.self, read)));
     }
     again.addAll(waiting);
     rounds.clear();
-    questions.clear();
+    indexRequests.clear();
     waiting.clear();
-    again.stream().filter(asker -> asker.node == state.self).forEach(waiting::add);
+    again.stream().filter(requester -> requester.node == state.self).forEach(waiting::add);
   }
 
   /**
-   * Requests the read index from the leader. A question that is asked again keeps its number: the
-   * leader may be so far away that the answer to the first one is still on its way.
+   * Requests the read index from the leader, and resends overdue requests with exponential backoff. A resent request keeps its id, so that on a high-latency link the response to the first attempt still counts.
    */
-  void ask() {
+  void request() {
     if (state.leader == 0) {
       return;
     }
-    Question first = questions.peek();
-    while (first != null && state.now - first.sentAt >= first.patience) {
-      questions.remove();
-      long patience = Math.min(2 * first.patience, state.electionNanos());
-      send(new Question(first.number, state.now, patience, first.reads));
-      first = questions.peek();
+    IndexRequest first = indexRequests.peek();
+    while (first != null && state.now - first.sentAt >= first.timeoutNanos) {
+      indexRequests.remove();
+      long timeoutNanos = Math.min(2 * first.timeoutNanos, state.electionNanos());
+      send(new IndexRequest(first.number, state.now, timeoutNanos, first.reads));
+      first = indexRequests.peek();
     }
     if (!waiting.isEmpty()) {
-      List<Long> reads = waiting.stream().map(Asker::number).toList();
+      List<Long> reads = waiting.stream().map(Requester::number).toList();
       waiting.clear();
-      long patience = state.config.heartbeatInterval().toNanos();
-      send(new Question(++lastQuestion, state.now, patience, reads));
+      long timeoutNanos = state.config.heartbeatInterval().toNanos();
+      send(new IndexRequest(++lastRequestId, state.now, timeoutNanos, reads));
     }
   }
 
-  private void send(Question question) {
-    questions.add(question);
-    state.send(state.leader, new Message.ReadIndex(state.term, question.number));
+  private void send(IndexRequest pending) {
+    indexRequests.add(pending);
+    state.send(state.leader, new Message.ReadIndex(state.term, pending.number));
   }
 
   void onReply(Message.ReadIndexReply reply) {
-    for (Question question : questions) {
-      if (question.number == reply.request()) {
-        questions.remove(question);
-        own -= question.reads.size();
-        question.reads.forEach(read -> state.out.readReady(read, reply.index()));
+    for (IndexRequest pending : indexRequests) {
+      if (pending.number == reply.request()) {
+        indexRequests.remove(pending);
+        localReads -= pending.reads.size();
+        pending.reads.forEach(read -> state.out.readReady(read, reply.index()));
         return;
       }
     }
@@ -188,8 +194,8 @@ final class Reads {
   /** Refuses all reads of this node, because it has stopped taking part. */
   void refuseAll(Refusal why) {
     startOver();
-    waiting.forEach(asker -> state.out.readRefused(asker.number, why));
+    waiting.forEach(requester -> state.out.readRefused(requester.number, why));
     waiting.clear();
-    own = 0;
+    localReads = 0;
   }
 }

@@ -10,16 +10,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Membership changes, one at a time. A new configuration takes effect as soon as it is appended to
- * the log (thesis §4.1). If voters change, the group enters joint consensus: until the change is
- * committed, decisions need a majority of the old and one of the new voters (§4.3). Then the leader
- * leaves joint consensus by itself.
+ * The leader's side of membership changes. Only one change is in progress at a time, and a configuration takes effect as soon as it is appended to the log (thesis §4.1).
+ * 
+ * <p>Nodes switch configurations at different times, so a direct switch could let disjoint majorities of the old and the new voters elect two leaders in one term. A change of voters therefore goes through joint consensus, in which elections and commits need a majority of both sets (thesis §4.3). Once the joint configuration is committed, the leader appends the final one automatically.
  */
 final class Reconfiguration {
   private final CoreState state;
   private final Followers followers;
 
-  /** Changes that take votes away, until the new voters are there. */
+  /**
+   * The removals and demotions of voters that are deferred until the new voters have been promoted.
+   */
   private List<MembershipChange> deferred = List.of();
 
   Reconfiguration(CoreState state, Followers followers) {
@@ -30,67 +31,65 @@ final class Reconfiguration {
   /**
    * Whether a change is in progress: the last configuration is not committed, or is a joint one.
    */
-  boolean isUnderWay() {
+  boolean isInProgress() {
     return state.log.membershipIndex() > state.commitIndex || state.log.membership().isJoint();
   }
 
   /** Whether this node's removal from the voters is committed. */
-  boolean isOut() {
-    return !isUnderWay() && !state.log.membership().voters().contains(state.self);
+  boolean isSelfRemoved() {
+    return !isInProgress() && !state.log.membership().voters().contains(state.self);
   }
 
   /**
-   * Begins the change that a caller asks for. New voters that have never answered join first, and
-   * voters leave only when these have caught up: a wrong id, or nodes that are not started, cannot
-   * stop the group. It may be asked for again meanwhile.
+   * Starts a requested membership change. New voters that have not caught up join as learners first, and existing voters are removed only after those have been promoted. A mistyped id or a node that was never started therefore cannot cost the group its quorum. The request may be repeated in the meantime.
    */
-  void ask(List<MembershipChange> asked) {
-    if (takesInFirst()) {
+  void request(List<MembershipChange> requested) {
+    if (demoteLostVoter()) {
       state.out.refused(Refusal.CHANGE_IN_PROGRESS);
       return;
     }
-    Membership now = state.log.membership();
+    Membership current = state.log.membership();
     deferred = List.of();
-    if (asked.stream().noneMatch(change -> isUnheard(now, change))) {
-      begin(asked, false);
+    if (requested.stream().noneMatch(change -> addsUnreadyVoter(current, change))) {
+      begin(requested, false);
       return;
     }
     List<MembershipChange> first = new ArrayList<>();
     List<MembershipChange> later = new ArrayList<>();
-    for (MembershipChange change : asked) {
-      boolean takesAVote =
-          now.voters().contains(change.node())
+    for (MembershipChange change : requested) {
+      boolean removesVoter =
+          current.voters().contains(change.node())
               && (change instanceof MembershipChange.Remove
                   || change instanceof MembershipChange.AddLearner);
-      if (isUnheard(now, change)) {
+      if (addsUnreadyVoter(current, change)) {
         first.add(new MembershipChange.Join(change.node()));
-      } else if (takesAVote) {
+      } else if (removesVoter) {
         later.add(change);
       } else {
         first.add(change);
       }
     }
-    boolean isAskedAgain =
-        asked.stream()
-            .anyMatch(change -> isUnheard(now, change) && now.promoting().contains(change.node()));
-    begin(first, isAskedAgain);
-    deferred = isUnderWay() ? later : List.of();
+    boolean isRepeated =
+        requested.stream()
+            .anyMatch(change -> addsUnreadyVoter(current, change) && current.promoting().contains(change.node()));
+    begin(first, isRepeated);
+    deferred = isInProgress() ? later : List.of();
   }
 
-  private boolean isUnheard(Membership now, MembershipChange change) {
+  private boolean addsUnreadyVoter(Membership current, MembershipChange change) {
     return change instanceof MembershipChange.AddVoter
         && change.node() != state.self
-        && !now.voters().contains(change.node())
+        && !current.voters().contains(change.node())
         && !followers.isComplete(change.node());
   }
 
   private void begin(List<MembershipChange> changes, boolean mayChangeNothing) {
-    Membership now = state.log.membership();
+    Membership current = state.log.membership();
     try {
-      Membership after = now.enterJoint(true, changes);
-      boolean sameVoters = after.voters().equals(now.voters()) && after.learnersNext().isEmpty();
-      Membership next = sameVoters ? now.simple(changes) : after;
-      if (next.equals(now) && !mayChangeNothing) {
+      Membership after = current.enterJoint(true, changes);
+      boolean sameVoters = after.voters().equals(current.voters()) && after.learnersNext().isEmpty();
+      Membership next = sameVoters ? current.simple(changes) : after;
+      if (next.equals(current) && !mayChangeNothing) {
         state.out.refused(Refusal.BAD_CHANGE);
       } else {
         append(next);
@@ -111,14 +110,14 @@ final class Reconfiguration {
    * committed.
    */
   void committed() {
-    Membership now = state.log.membership();
-    if (now.isJoint() && now.autoLeave() && state.log.membershipIndex() <= state.commitIndex) {
+    Membership current = state.log.membership();
+    if (current.isJoint() && current.autoLeave() && state.log.membershipIndex() <= state.commitIndex) {
       try {
-        append(now.leaveJoint());
+        append(current.leaveJoint());
       } catch (MembershipException impossible) {
         throw new InvariantViolatedException(impossible.getMessage() + "; this node must stop");
       }
-    } else if (!deferred.isEmpty() && !isUnderWay() && now.promoting().isEmpty()) {
+    } else if (!deferred.isEmpty() && !isInProgress() && current.promoting().isEmpty()) {
       List<MembershipChange> due = deferred;
       deferred = List.of();
       begin(due, false);
@@ -126,50 +125,52 @@ final class Reconfiguration {
   }
 
   /**
-   * A member has lost data: takes away its vote, which others may rely on, and lets it join again.
-   * Called until that is done.
-   *
-   * @param since see {@link Starts#since}; if it is known, the vote was taken away already
+   * Performs the next step in readmitting a member that has lost data: demotes it to learner, so that no quorum relies on its forgotten votes and entries, or marks the learner for promotion. Called for each of the member's reports until it is readmitted.
+   * @param since the member's {@linkplain Starts#since non-voter index}; nonzero if it has already been demoted
    */
-  void takeInAgain(long node, long since) {
-    Membership now = state.log.membership();
-    if (isUnderWay() || node == state.self) {
+  void readmit(long node, long since) {
+    Membership current = state.log.membership();
+    if (isInProgress() || node == state.self) {
       return;
     }
-    if (now.voters().contains(node)) {
-      if (since == 0 && now.voters().size() > 1) {
-        takeVoteAway(node);
+    if (current.voters().contains(node)) {
+      if (since == 0 && current.voters().size() > 1) {
+        demote(node);
       }
-    } else if (now.learners().contains(node) && !now.promoting().contains(node)) {
+    } else if (current.learners().contains(node) && !current.promoting().contains(node)) {
       begin(List.of(new MembershipChange.Join(node)), false);
     }
   }
 
-  private void takeVoteAway(long node) {
+  private void demote(long node) {
     try {
       Membership joint =
           state.log.membership().enterJoint(true, List.of(new MembershipChange.AddLearner(node)));
-      // The next leader may have to end this, and the node may have lost its disk again by then.
-      append(followers.areNew() ? joint.promoting(node) : joint);
+      // Record the pending promotion in the same entry: a later leader may have to finish the
+      // readmission, and the node may have lost its disk again by then. Older releases cannot
+      // decode such a configuration.
+      append(followers.allSupportHandshake() ? joint.promoting(node) : joint);
     } catch (MembershipException impossible) {
       throw new InvariantViolatedException(impossible.getMessage() + "; this node must stop");
     }
   }
 
   /**
-   * Takes away the vote of a voter that has lost data. Any other change might need its agreement.
+   * Starts to demote a voter that has lost data, and returns whether there is one. This takes precedence over other changes, which might need that voter's acknowledgement to commit.
    */
-  private boolean takesInFirst() {
+  private boolean demoteLostVoter() {
     NodeIds lost = followers.lostVoters().filter(state.log.membership().voters()::contains);
     if (lost.isEmpty()) {
       return false;
     }
-    takeInAgain(lost.at(0), 0);
+    readmit(lost.at(0), 0);
     return true;
   }
 
-  /** Makes this node the only voter; the others join again. */
-  void beginAlone() {
+  /**
+   * Makes this node the only voter in a forced recovery. The other voters become learners, and are promoted once they have caught up.
+   */
+  void beginForcedRecovery() {
     NodeIds others = state.log.membership().members().without(state.self);
     if (others.isEmpty()) {
       return;
@@ -185,22 +186,24 @@ final class Reconfiguration {
             false));
   }
 
-  /** A learner can go on once another entry is committed, and there may be no other to come. */
-  void commitMore(long node) {
+  /**
+   * Appends the unchanged configuration as a no-op if the group is idle. The learner can be sent its non-voter index only after another entry is committed.
+   */
+  void appendNoOpFor(long node) {
     if (state.log.lastIndex() == state.commitIndex
         && state.log.membership().learners().contains(node)
-        && !isUnderWay()) {
+        && !isInProgress()) {
       append(state.log.membership());
     }
   }
 
   /** Promotes a learner that joins as a voter and has caught up. */
   void promote(Progress learner) {
-    Membership now = state.log.membership();
-    if (now.promoting().contains(learner.node())
-        && !isUnderWay()
+    Membership current = state.log.membership();
+    if (current.promoting().contains(learner.node())
+        && !isInProgress()
         && learner.isComplete()
-        && !takesInFirst()
+        && !demoteLostVoter()
         && learner.state() == Progress.State.REPLICATE
         && learner.match() >= state.log.baseIndex()
         && state.log.bytes(learner.match() + 1, state.log.lastIndex())

@@ -15,8 +15,7 @@ import java.util.TreeMap;
  *
  * @param node the id of the node that stores this history; 0 if it has not been recorded yet
  * @param lost whether data loss was detected and the leader has not yet readmitted the node
- * @param since the log index before which any information about this node is obsolete: the node had
- *     no vote at that point, so its earlier acknowledgements do not count
+ * @param since the non-voter index, before which any information about this node is obsolete: the node was not a voter at that log index, so its earlier acknowledgements do not count
  * @param own this node's {@link Restored#boot boot numbers}, oldest first; at most {@link #OWN_MAX}
  * @param others the latest known boot of each other node
  * @param alone whether this node may become leader once without the votes of the others, because an
@@ -88,17 +87,19 @@ public record Starts(
    * Returns a copy in which the permission to become leader once without other votes is set or
    * cleared.
    */
-  public Starts alone(boolean isAlone) {
-    return new Starts(node, lost, since, own, others, isAlone);
+  public Starts alone(boolean isForcedRecovery) {
+    return new Starts(node, lost, since, own, others, isForcedRecovery);
   }
 
-  /** The same, stored by this node. */
+  /**
+   * Returns a copy that is owned by the given node.
+   */
   Starts of(long self) {
     return new Starts(self, lost, since, own, others, alone);
   }
 
   /**
-   * The same, and that the node had no vote at an index, as it learned in the start {@code boot}.
+   * Returns a copy with the given non-voter index, unless the current one is higher. The boot in which the node received it is recorded under the node's own id.
    */
   Starts since(long index, long self, long boot) {
     long latest = Math.max(since, index);

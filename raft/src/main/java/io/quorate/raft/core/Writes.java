@@ -4,18 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The writes that are not durable yet, and the messages that are held back until they are.
- *
- * <p>A write is identified by its number alone. An entry of the same index and term that was
- * written, truncated and written again has another number, so a late completion of the first write
- * is not taken for one of the second.
+ * Tracks the writes that are not durable yet, and holds back the messages that depend on them. Raft requires the term, the vote and the entries to be on stable storage before a node responds (paper, Figure 2); otherwise a crash could undo a vote or an acknowledgement that a quorum has counted.
+ * 
+ * <p>Writes are identified by sequence number rather than by index and term, which avoids an ABA problem: if an entry is written, truncated and written again, the completion of the first write must not mark the second as durable.
  */
 final class Writes {
 
   /** A message that may be sent once {@code write} is durable. */
   private record Held(long write, long to, Message message) {}
 
-  /** The write does not change where the log ends. */
+  /**
+   * Marks a write that does not change the last index of the log.
+   */
   private static final long NO_LOG = -1;
 
   private long issued;
@@ -23,13 +23,12 @@ final class Writes {
   private long lastHardState;
 
   /**
-   * Of write {@code persisted + 1 + i}, in rings: where the log ends once it is durable, or {@link
-   * #NO_LOG}; and when it was issued.
+   * Ring buffers with one slot per pending write, oldest first: the last log index once the write is durable (or {@link #NO_LOG}), and the time at which it was issued.
    */
   private long[] logEnds = new long[64];
 
   private long[] times = new long[64];
-  private int from;
+  private int head;
 
   private long durableIndex;
   private final List<Held> held = new ArrayList<>();
@@ -60,7 +59,7 @@ final class Writes {
 
   /** When the oldest write that is not durable was issued; {@code now} if there is none. */
   long oldestSince(long now) {
-    return issued == persisted ? now : times[from];
+    return issued == persisted ? now : times[head];
   }
 
   long hardState(long now) {
@@ -109,7 +108,7 @@ final class Writes {
   }
 
   private int slot(int i) {
-    return (from + i) & (logEnds.length - 1);
+    return (head + i) & (logEnds.length - 1);
   }
 
   private void grow() {
@@ -122,7 +121,7 @@ final class Writes {
     }
     logEnds = moreEnds;
     times = moreTimes;
-    from = 0;
+    head = 0;
   }
 
   /** Sends a message once the current term and vote are durable. */
@@ -144,17 +143,16 @@ final class Writes {
   }
 
   /**
-   * All writes up to a number are durable: sends the messages that waited for them. If several
-   * acknowledgements for one leader become due together, only the last is sent.
+   * Marks all writes up to the given number as durable, and sends the messages that waited for them. Acknowledgements to the same leader are coalesced into the last one.
    */
   void persisted(long write, Effects out) {
     Invariant.require(write <= issued, "a write is durable that was not issued", write, issued);
     while (persisted < write) {
-      long end = logEnds[from];
+      long end = logEnds[head];
       if (end != NO_LOG) {
         durableIndex = end;
       }
-      from = slot(1);
+      head = slot(1);
       persisted++;
     }
     if (held.isEmpty() || held.stream().noneMatch(each -> each.write <= write)) {
@@ -163,13 +161,13 @@ final class Writes {
     List<Held> due = held.stream().filter(each -> each.write <= write).toList();
     held.removeIf(each -> each.write <= write);
     for (int i = 0; i < due.size(); i++) {
-      if (!isOutdone(due, i)) {
+      if (!isSuperseded(due, i)) {
         out.send(due.get(i).to, due.get(i).message);
       }
     }
   }
 
-  private static boolean isOutdone(List<Held> due, int at) {
+  private static boolean isSuperseded(List<Held> due, int at) {
     if (!(due.get(at).message instanceof Message.AppendAck ack)) {
       return false;
     }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The leader's answer to a forwarded proposal: one byte for the outcome, then the details.
+ * Encodes the leader's response to a forwarded proposal: one byte for the outcome, then the details.
  *
  * <pre>
  *   0 result                       applied
@@ -49,8 +49,7 @@ public final class Answers {
   }
 
   /**
-   * Decodes an answer.
-   *
+   * Decodes a response.
    * @return the result, if the proposal was applied
    * @throws RaftException if it was not, or the outcome is unknown
    */
@@ -85,8 +84,7 @@ public final class Answers {
   }
 
   /**
-   * Decodes a reason. One that only a newer release knows is treated as {@link Refusal#NOT_READY}:
-   * retry later.
+   * Decodes the reason for a rejection. An unknown reason from a newer release maps to the retryable {@link Refusal#NOT_READY}.
    */
   private static Refusal refusal(ByteBuffer bytes) {
     String name = StandardCharsets.US_ASCII.decode(bytes).toString();

@@ -87,7 +87,9 @@ public final class DurableStore implements StateMachine {
     return store;
   }
 
-  /** Rejects a state machine in memory if only a durable one has the compacted entries. */
+  /**
+   * Rejects an in-memory state machine if the log is compacted and there is no snapshot to restore, which happens when the node previously ran a durable state machine.
+   */
   public static void requireRestorable(StateMachine machine, Restored log, SnapshotVault vault) {
     if (!(machine instanceof DurableStateMachine) && log.snapshot().index() > 0) {
       try {
@@ -105,7 +107,9 @@ public final class DurableStore implements StateMachine {
     return openedIndex;
   }
 
-  /** Returns the term of that entry. */
+  /**
+   * Returns the term of the entry at {@link #openedIndex}.
+   */
   public long openedTerm() {
     return openedTerm;
   }
@@ -149,7 +153,9 @@ public final class DurableStore implements StateMachine {
         == RESTORING;
   }
 
-  /** Ends a batch with this entry. */
+  /**
+   * Commits the current batch atomically with the position of its last entry.
+   */
   public void commit(long index, long term) throws IOException {
     machine.commit(Map.of(POSITION, encode(index, term)));
   }

@@ -21,15 +21,13 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #execute} may be called by any thread and never blocks. The queue is not bounded: the
  * callers must limit what they submit.
  *
- * <p>While its thread sleeps, another one can run a turn instead: a caller that offers itself
- * ({@link #lend}), or the {@code stand-in}, which is woken in place of the thread. One thread at a
- * time runs tasks:
+ * <p>While the loop thread is parked, another thread can run a turn, which saves a context switch: either a caller of {@link #lend}, or the {@code standIn} executor, which is woken instead of the loop thread. Only one thread at a time owns the loop and runs tasks. Ownership changes as follows:
  *
  * <pre>
  *              lend, stand-in          the thread's timer
  *   NOBODY, ─────────────────▶ CALLER ────────────────────▶ CALLER_THEN_THREAD
  *   ASKED ◀───────────────────── │                                  │
- *     │       nothing is left    │ more tasks have come             │
+ *     │       queue is empty     │ more tasks arrived               │
  *     └───────────────────────▶ THREAD ◀────────────────────────────┘
  *       a task without a stand-in, a timer
  * </pre>
@@ -39,20 +37,28 @@ public final class EventLoop implements Executor, AutoCloseable {
   /** The most tasks that one turn runs, so that {@code afterTurn} is not delayed for long. */
   private static final int TURN_TASKS_MAX = 4096;
 
-  /** Who runs the tasks. */
-  private enum Runs {
-    /** The thread sleeps. */
+  /**
+   * The current owner of the loop, which alone may run tasks.
+   */
+  private enum Owner {
+    /**
+     * The loop thread is parked, and any thread may take ownership.
+     */
     NOBODY,
-    /** The thread sleeps, and the stand-in has been woken. */
+    /**
+     * The loop thread is parked, and a turn has been submitted to the stand-in executor.
+     */
     ASKED,
     THREAD,
     CALLER,
-    /** The thread wants to run them next. */
+    /**
+     * A caller is running a turn, and the loop thread is waiting to take over.
+     */
     CALLER_THEN_THREAD
   }
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private final AtomicReference<Runs> runs = new AtomicReference<>(Runs.THREAD);
+  private final AtomicReference<Owner> owner = new AtomicReference<>(Owner.THREAD);
   private final Ticker ticker;
   private final long tickNanos;
   private final @Nullable Runnable onTick;
@@ -61,11 +67,15 @@ public final class EventLoop implements Executor, AutoCloseable {
   private final @Nullable Executor standIn;
   private final Thread thread;
 
-  /** When the next tick is due; used by the one who runs the tasks. */
+  /**
+   * When the next tick is due; accessed only by the current owner.
+   */
   private long nextTick;
 
-  /** The thread that runs a turn in place of this loop's own. */
-  private volatile @Nullable Thread helper;
+  /**
+   * The thread that is running a turn in {@link #lend}, if any.
+   */
+  private volatile @Nullable Thread borrowedThread;
 
   private volatile boolean closed;
 
@@ -73,7 +83,7 @@ public final class EventLoop implements Executor, AutoCloseable {
   private volatile boolean ended;
 
   /** Keeps tasks from running concurrently after the thread has ended. */
-  private final ReentrantLock afterEnd = new ReentrantLock();
+  private final ReentrantLock drainLock = new ReentrantLock();
 
   private EventLoop(
       String name,
@@ -92,22 +102,21 @@ public final class EventLoop implements Executor, AutoCloseable {
     thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
   }
 
-  /** An event loop that only runs tasks; {@code onError} receives what they throw. */
+  /**
+   * Starts an event loop without a timer. {@code onError} receives the exceptions that tasks throw.
+   */
   public static EventLoop plain(String name, Consumer<Throwable> onError) {
-    EventLoop lane =
+    EventLoop loop =
         new EventLoop(name, Ticker.system(), Long.MAX_VALUE, null, null, onError, null);
-    lane.thread.start();
-    return lane;
+    loop.thread.start();
+    return loop;
   }
 
   /**
-   * An event loop with a timer.
-   *
-   * @param tickNanos how often {@code onTick} runs, at least
-   * @param afterTurn runs after each turn, ticks included
-   * @param standIn a thread that is woken instead of this loop's own, because what the tasks cause
-   *     is done there: that saves waking a second one. If it is busy, the tasks run at the next
-   *     tick. Null if there is none
+   * Starts an event loop with a periodic tick.
+   * @param tickNanos the interval between runs of {@code onTick}
+   * @param afterTurn runs after each turn, including turns that only tick
+   * @param standIn an executor that runs turns while the loop thread is parked, or null. Using the thread that handles the tasks' output, such as the transport's sender, saves one wake-up. If it is busy, the tasks run at the next tick
    */
   public static EventLoop pulsing(
       String name,
@@ -117,89 +126,90 @@ public final class EventLoop implements Executor, AutoCloseable {
       Runnable afterTurn,
       Consumer<Throwable> onError,
       @Nullable Executor standIn) {
-    EventLoop lane = new EventLoop(name, ticker, tickNanos, onTick, afterTurn, onError, standIn);
-    lane.thread.start();
-    return lane;
+    EventLoop loop = new EventLoop(name, ticker, tickNanos, onTick, afterTurn, onError, standIn);
+    loop.thread.start();
+    return loop;
   }
 
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
-    if (runs.get() == Runs.NOBODY) {
+    if (owner.get() == Owner.NOBODY) {
       wake();
     }
     if (ended) {
-      runRest();
+      drainAfterShutdown();
     }
   }
 
   private void wake() {
-    if (standIn != null && runs.compareAndSet(Runs.NOBODY, Runs.ASKED)) {
+    if (standIn != null && owner.compareAndSet(Owner.NOBODY, Owner.ASKED)) {
       try {
         standIn.execute(() -> lend(() -> {}));
         return;
       } catch (RejectedExecutionException closed) {
-        // Its owner was closed before this loop.
+        // The stand-in has shut down, so fall back to the loop thread.
       }
     }
-    if (take(Runs.THREAD)) {
+    if (tryAcquire(Owner.THREAD)) {
       LockSupport.unpark(thread);
     }
   }
 
-  /** Becomes the one who runs the tasks, if nobody does. */
-  private boolean take(Runs next) {
-    return runs.compareAndSet(Runs.NOBODY, next) || runs.compareAndSet(Runs.ASKED, next);
+  /**
+   * Takes ownership of the loop if it has no owner; returns whether that succeeded.
+   */
+  private boolean tryAcquire(Owner next) {
+    return owner.compareAndSet(Owner.NOBODY, next) || owner.compareAndSet(Owner.ASKED, next);
   }
 
   /**
-   * Submits tasks, and runs them on the caller's thread if this loop's own sleeps: waking it takes
-   * longer than most turns. Otherwise they are only submitted.
-   *
+   * Submits tasks and, if the loop thread is parked, runs one turn on the calling thread, because waking a thread takes longer than most turns.
    * @param submitting submits the tasks. The caller must hold no lock that a task could wait for
    */
   public void lend(Runnable submitting) {
-    if (!take(Runs.CALLER)) {
+    if (!tryAcquire(Owner.CALLER)) {
       submitting.run();
       return;
     }
-    helper = Thread.currentThread();
+    borrowedThread = Thread.currentThread();
     try {
       submitting.run();
       turn();
     } finally {
-      helper = null;
-      endOfHelp();
+      borrowedThread = null;
+      releaseFromCaller();
     }
   }
 
-  /** One turn was enough, or else the thread goes on: the caller has other things to do. */
-  private void endOfHelp() {
-    if (tasks.isEmpty() && runs.compareAndSet(Runs.CALLER, Runs.NOBODY)) {
-      if (tasks.isEmpty() || !runs.compareAndSet(Runs.NOBODY, Runs.THREAD)) {
+  /**
+   * Releases ownership after a caller's turn, leaving any remaining tasks to the loop thread. The queue is checked again after the release, because a task submitted just before it wakes no thread.
+   */
+  private void releaseFromCaller() {
+    if (tasks.isEmpty() && owner.compareAndSet(Owner.CALLER, Owner.NOBODY)) {
+      if (tasks.isEmpty() || !owner.compareAndSet(Owner.NOBODY, Owner.THREAD)) {
         return;
       }
     } else {
-      runs.set(Runs.THREAD);
+      owner.set(Owner.THREAD);
     }
     LockSupport.unpark(thread);
   }
 
   /**
-   * Runs the tasks that came after the thread had ended, so that their callers do not wait for
-   * ever.
+   * Runs the tasks submitted after the loop thread terminated, so that their callers do not wait forever.
    */
-  private void runRest() {
-    if (afterEnd.isHeldByCurrentThread()) {
+  private void drainAfterShutdown() {
+    if (drainLock.isHeldByCurrentThread()) {
       return;
     }
-    afterEnd.lock();
+    drainLock.lock();
     try {
       for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
         guarded(task);
       }
     } finally {
-      afterEnd.unlock();
+      drainLock.unlock();
     }
   }
 
@@ -212,7 +222,7 @@ public final class EventLoop implements Executor, AutoCloseable {
       }
     }
     ended = true;
-    runRest();
+    drainAfterShutdown();
   }
 
   private void turn() {
@@ -232,19 +242,21 @@ public final class EventLoop implements Executor, AutoCloseable {
     }
   }
 
-  /** Sleeps until there is a task or a tick, and nobody else runs a turn. */
+  /**
+   * Parks until a task arrives or a tick is due, and then reacquires ownership of the loop.
+   */
   private void sleep() {
     long pause = onTick == null ? Long.MAX_VALUE : Math.max(1, nextTick - ticker.nanos());
-    runs.set(Runs.NOBODY);
+    owner.set(Owner.NOBODY);
     if (tasks.isEmpty() && !closed) {
       LockSupport.parkNanos(this, pause);
     }
-    while (runs.get() != Runs.THREAD && !take(Runs.THREAD)) {
-      if (runs.get() == Runs.CALLER_THEN_THREAD
-          || runs.compareAndSet(Runs.CALLER, Runs.CALLER_THEN_THREAD)) {
+    while (owner.get() != Owner.THREAD && !tryAcquire(Owner.THREAD)) {
+      if (owner.get() == Owner.CALLER_THEN_THREAD
+          || owner.compareAndSet(Owner.CALLER, Owner.CALLER_THEN_THREAD)) {
         LockSupport.park(this);
       }
-      // An interrupt would make the next park return at once, and spin.
+      // Clear the interrupt flag, or park would return immediately and this loop would spin.
       Thread.interrupted();
     }
     Thread.interrupted();
@@ -268,16 +280,20 @@ public final class EventLoop implements Executor, AutoCloseable {
     boolean unused = closeWithin(Long.MAX_VALUE);
   }
 
-  /** As {@link #close}; returns false if the thread has not ended in time. */
+  /**
+   * Closes the loop like {@link #close}, with a timeout; returns false if the thread did not terminate in time.
+   */
   public boolean closeWithin(long nanos) {
     closed = true;
     LockSupport.unpark(thread);
     return Thread.currentThread() == thread
-        || Thread.currentThread() == helper
+        || Thread.currentThread() == borrowedThread
         || Threads.join(thread, nanos);
   }
 
-  /** Interrupts the task that its own thread runs. */
+  /**
+   * Interrupts the loop thread.
+   */
   public void interrupt() {
     thread.interrupt();
   }

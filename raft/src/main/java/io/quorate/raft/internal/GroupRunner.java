@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * in one turn.
  */
 public final class GroupRunner {
-  private static final RoleChange NOT_YET = new RoleChange(Role.FOLLOWER, 0, 0);
+  private static final RoleChange INITIAL_ROLE = new RoleChange(Role.FOLLOWER, 0, 0);
 
   private final EventLoop loop;
   private final Ticker ticker;
@@ -42,26 +42,36 @@ public final class GroupRunner {
   private final Queue<Proposal> proposals = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
   private final AtomicLong proposalBytes = new AtomicLong();
-  private final AtomicBoolean proposalsAsked = new AtomicBoolean();
+  private final AtomicBoolean isProposeScheduled = new AtomicBoolean();
   private final AtomicLong inboxBytes = new AtomicLong();
-  private volatile RoleChange role = NOT_YET;
+  private volatile RoleChange role = INITIAL_ROLE;
 
-  /** Used by the loop only. */
+  /**
+   * Confined to the event loop.
+   */
   private final List<Consumer<RoleChange>> listeners = new ArrayList<>();
 
-  /** Used by the loop only. */
-  private final ProposalBatcher gathering = new ProposalBatcher();
+  /**
+   * Confined to the event loop.
+   */
+  private final ProposalBatcher batcher = new ProposalBatcher();
 
-  /** When the last message of each node came; used by the loop only. */
-  private final Map<Long, long[]> heardNanos = new HashMap<>();
+  /**
+   * When the last message from each peer arrived. Confined to the event loop.
+   */
+  private final Map<Long, long[]> lastContactNanos = new HashMap<>();
 
   private long tickNanos;
 
-  /** Whether proposals wait for a batch to end; used by the loop only. */
-  private boolean gathers;
+  /**
+   * Whether proposals are held back until the in-flight batch completes. Confined to the event loop.
+   */
+  private boolean isHoldingProposals;
 
-  /** Whether the replica had any input in this turn; used by the loop only. */
-  private boolean stirred;
+  /**
+   * Whether the replica received any input in this turn. Confined to the event loop.
+   */
+  private boolean hadInput;
 
   private volatile @Nullable Replica replica;
 
@@ -79,12 +89,14 @@ public final class GroupRunner {
     this.machine = requireNonNull(machine, "machine");
   }
 
-  /** An executor on the loop; each task counts as an input of the replica. */
+  /**
+   * Returns an executor that runs tasks on the event loop, and ensures that {@link Replica#endTurn} is called after them.
+   */
   public Executor lane() {
     return task ->
         loop.execute(
             () -> {
-              stirred = true;
+              hadInput = true;
               task.run();
             });
   }
@@ -115,35 +127,47 @@ public final class GroupRunner {
     }
   }
 
-  /** Sets the replica; on the loop. */
-  public void start(Replica itsReplica) {
-    replica = itsReplica;
+  /**
+   * Sets the replica. Must be called on the event loop.
+   */
+  public void start(Replica newReplica) {
+    replica = newReplica;
     tickNanos = ticker.nanos();
-    stirred = true;
+    hadInput = true;
   }
 
-  /** How many bytes of proposals are queued; any thread. */
+  /**
+   * Returns the size of the queued proposals in bytes. Thread-safe.
+   */
   public long proposalBytes() {
     return proposalBytes.get();
   }
 
-  /** How many bytes of messages are queued; any thread. */
+  /**
+   * Returns the size of the queued messages in bytes. Thread-safe.
+   */
   public long inboxBytes() {
     return inboxBytes.get();
   }
 
-  /** The node's role; any thread. */
+  /**
+   * Returns the node's current role. Thread-safe.
+   */
   public RoleChange role() {
     return role;
   }
 
-  /** Called by the replica when the role has changed; on the loop. */
+  /**
+   * Publishes a role change. Called by the replica on the event loop.
+   */
   public void roleChanged(RoleChange change) {
     role = change;
     listeners.forEach(listener -> listener.accept(change));
   }
 
-  /** Passes the present role and each later one to a listener, on the loop; any thread. */
+  /**
+   * Registers a listener that receives the current role and every later change on the event loop. Thread-safe.
+   */
   public void listen(Consumer<RoleChange> listener) {
     run(
         any -> {
@@ -152,7 +176,9 @@ public final class GroupRunner {
         });
   }
 
-  /** Proposes a command; any thread. */
+  /**
+   * Queues a proposal, or rejects it if the queue is full. Thread-safe.
+   */
   public CompletableFuture<byte[]> propose(Proposal proposal) {
     int bytes = proposal.command().remaining() + EntryBatch.OVERHEAD_BYTES;
     if (proposalBytes.get() > 0 && proposalBytes.get() + bytes > proposalBytesMax) {
@@ -164,16 +190,16 @@ public final class GroupRunner {
     }
     proposalBytes.addAndGet(bytes);
     proposals.add(proposal);
-    if (proposalsAsked.compareAndSet(false, true)) {
+    if (isProposeScheduled.compareAndSet(false, true)) {
       lane().execute(this::proposeAll);
     }
     return proposal.result();
   }
 
   private void proposeAll() {
-    proposalsAsked.set(false);
-    gathers = gathering.holds(proposalBytes.get(), ticker.nanos());
-    if (!gathers) {
+    isProposeScheduled.set(false);
+    isHoldingProposals = batcher.holds(proposalBytes.get(), ticker.nanos());
+    if (!isHoldingProposals) {
       proposeQueued();
     }
   }
@@ -188,7 +214,7 @@ public final class GroupRunner {
     if (!all.isEmpty()) {
       proposalBytes.addAndGet(-bytes);
       replica().propose(all);
-      long batch = gathering.begun(all.size(), bytes, ticker.nanos());
+      long batch = batcher.begun(all.size(), bytes, ticker.nanos());
       if (batch != 0) {
         var unused =
             all.getLast()
@@ -199,11 +225,13 @@ public final class GroupRunner {
   }
 
   private void batchEnded(long batch) {
-    gathering.ended(batch, ticker.nanos());
+    batcher.ended(batch, ticker.nanos());
     proposeAll();
   }
 
-  /** Queues a message, if there is room for it; any thread. */
+  /**
+   * Queues a message; returns false if the inbox is full. Thread-safe.
+   */
   public boolean receive(long from, Message message, long stamp) {
     long bytes = bytes(message);
     if (inboxBytes.get() > 0 && inboxBytes.get() + bytes > inboxBytesMax) {
@@ -214,7 +242,7 @@ public final class GroupRunner {
         .execute(
             () -> {
               inboxBytes.addAndGet(-bytes);
-              heardNanos.computeIfAbsent(from, first -> new long[1])[0] = tickNanos;
+              lastContactNanos.computeIfAbsent(from, first -> new long[1])[0] = tickNanos;
               replica().receive(from, message, stamp);
             });
     return true;
@@ -230,27 +258,35 @@ public final class GroupRunner {
     return bytes;
   }
 
-  /** Queues a read; any thread. */
+  /**
+   * Queues a read. Thread-safe.
+   */
   public void read(ReadTask<?> task) {
     run(r -> r.read(task));
   }
 
-  /** Runs a task with the replica, on the loop; any thread. */
+  /**
+   * Submits a task that accesses the replica on the event loop. Thread-safe.
+   */
   public void run(Consumer<Replica> task) {
     lane().execute(() -> task.accept(replica()));
   }
 
-  /** For how long each node has sent nothing that has sent anything; on the loop. */
+  /**
+   * Returns the time since the last message from each peer that has sent one. Must be called on the event loop.
+   */
   public Map<Long, Duration> silences() {
     Map<Long, Duration> silences = new HashMap<>();
-    heardNanos.forEach((node, at) -> silences.put(node, Duration.ofNanos(tickNanos - at[0])));
+    lastContactNanos.forEach((node, at) -> silences.put(node, Duration.ofNanos(tickNanos - at[0])));
     return silences;
   }
 
-  /** A tick; on the loop. */
+  /**
+   * Fires the replica's timers. Must be called on the event loop.
+   */
   public void tick() {
     if (replica != null) {
-      stirred = true;
+      hadInput = true;
       tickNanos = ticker.nanos();
       replica.tick();
       if (replica.isBehind()) {
@@ -259,13 +295,15 @@ public final class GroupRunner {
     }
   }
 
-  /** The end of a turn; on the loop. */
+  /**
+   * Ends the replica's turn if it received any input. Must be called on the event loop.
+   */
   public void endTurn() {
-    if (gathers) {
+    if (isHoldingProposals) {
       proposeAll();
     }
-    if (stirred && replica != null) {
-      stirred = false;
+    if (hadInput && replica != null) {
+      hadInput = false;
       replica.endTurn();
     }
   }
@@ -274,7 +312,9 @@ public final class GroupRunner {
     return requireNonNull(replica, "replica");
   }
 
-  /** Returns the stamp of this node's messages; any thread. */
+  /**
+   * Returns the {@link IdentityStamp} for outgoing messages. Thread-safe.
+   */
   public long stamp() {
     return replica().stamp();
   }

@@ -3,9 +3,7 @@ package io.quorate.raft.internal;
 import java.util.HexFormat;
 
 /**
- * Encodes what a node knows of its group's identity as one number, which accompanies its messages
- * and is stored with its snapshots. The upper 62 bits are the identity, the next is {@link #MIXED},
- * and the lowest is set once the identity is final.
+ * Encodes a group's identity, the equivalent of a cluster id, as one number: the <em>stamp</em>. A node attaches it to its messages and stores it with its snapshots. The upper 62 bits are the identity, the next bit is {@link #MIXED}, and the lowest is set once the identity is final.
  */
 public final class IdentityStamp {
   /** The sender runs an earlier release, or its transport carries no stamps. */
@@ -60,7 +58,9 @@ public final class IdentityStamp {
     return provisional(stamp) | 1;
   }
 
-  /** Returns whether both name an identity, and not the same. */
+  /**
+   * Returns whether both stamps contain an identity and the identities differ.
+   */
   public static boolean conflict(long one, long other) {
     return isPresent(one) && isPresent(other) && provisional(one) != provisional(other);
   }

@@ -5,7 +5,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the snapshots of one group, each on a thread that can be left behind. */
+/**
+ * Writes each snapshot of a group on its own daemon thread, which can be abandoned if it blocks at shutdown.
+ */
 public final class SnapshotExecutor implements Executor {
   private final String name;
   private final Semaphore slots;
@@ -13,9 +15,8 @@ public final class SnapshotExecutor implements Executor {
   private volatile @Nullable Thread latest;
 
   /**
-   * Starts no thread yet.
-   *
-   * @param slots shared by the groups of a server; one is held while a snapshot is written
+   * Creates an executor without starting a thread.
+   * @param slots limits the concurrent snapshot writes across all groups of a server
    */
   public SnapshotExecutor(String name, Semaphore slots) {
     this.name = name;
@@ -46,13 +47,17 @@ public final class SnapshotExecutor implements Executor {
     }
   }
 
-  /** Returns whether no snapshot is being written any more after at most so long. */
+  /**
+   * Waits for the current snapshot write to finish; returns false on timeout.
+   */
   public boolean await(long nanos) {
     Thread thread = latest;
     return thread == null || Threads.join(thread, nanos);
   }
 
-  /** Interrupts the writer, and gives its slot to other groups whether it ends or not. */
+  /**
+   * Interrupts the writer and releases its permit, even if the thread does not terminate.
+   */
   public void abandon() {
     Thread thread = latest;
     if (thread != null) {

@@ -7,7 +7,9 @@ import java.util.concurrent.TimeUnit;
 final class Threads {
   private Threads() {}
 
-  /** Returns whether the thread has ended in time. An interrupt is kept for later. */
+  /**
+   * Joins a thread uninterruptibly, preserving the interrupt flag; returns false on timeout.
+   */
   static boolean join(Thread thread, long nanos) {
     long began = Ticker.system().nanos();
     boolean interrupted = false;

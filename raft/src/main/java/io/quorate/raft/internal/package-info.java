@@ -1,7 +1,5 @@
 /**
- * How a server runs its replicas: event loops ({@link io.quorate.raft.internal.EventLoop}) with a
- * thread each, a {@link io.quorate.raft.internal.GroupRunner} for each group, and the answers to
- * forwarded proposals.
+ * The runtime of a server: single-threaded {@link io.quorate.raft.internal.EventLoop event loops}, a {@link io.quorate.raft.internal.GroupRunner} for each group, and the encoding of responses to forwarded proposals.
  */
 @NullMarked
 package io.quorate.raft.internal;

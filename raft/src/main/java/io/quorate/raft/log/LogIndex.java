@@ -8,8 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The index of a log: of each batch its first index, its term and its size, but not its bytes; and
- * the configurations in the log.
+ * The in-memory metadata of a log: the first index, term and size of each batch, and the configurations that the log contains. The payloads are held by the store.
  *
  * <pre>
  *   1 ...... baseIndex | baseIndex+1 ............ lastIndex
@@ -21,13 +20,15 @@ import java.util.List;
 public final class LogIndex {
 
   /** A configuration and its index; index 0 for the one the log began with. */
-  private record Placed(long index, Membership membership) {}
+  private record IndexedMembership(long index, Membership membership) {}
 
   private long baseIndex;
   private long baseTerm;
-  private Placed baseMembership;
+  private IndexedMembership baseMembership;
 
-  /** Of batch i, at {@code from + i}: its first index, its term, and all bytes up to its end. */
+  /**
+   * Parallel arrays that hold, for batch i at {@code from + i}, its first index, its term and the cumulative size up to its end.
+   */
   private long[] firsts = new long[16];
 
   private long[] terms = new long[16];
@@ -35,13 +36,15 @@ public final class LogIndex {
   private int from;
   private int count;
 
-  /** Of those in the log, ascending; none at or before the base. */
-  private final List<Placed> memberships = new ArrayList<>();
+  /**
+   * The configurations after the base index, in ascending order.
+   */
+  private final List<IndexedMembership> memberships = new ArrayList<>();
 
   private long lastIndex;
 
   /** The total size of the compacted batches. */
-  private long goneBytes;
+  private long compactedBytes;
 
   /**
    * An empty log, of which the entries up to {@code baseIndex} were compacted.
@@ -61,7 +64,7 @@ public final class LogIndex {
     lastIndex = baseIndex;
     // Configurations between the base and the snapshot may be in the log; they are committed, so
     // the log is never truncated to before them.
-    baseMembership = new Placed(baseIndex, snapshot.membership());
+    baseMembership = new IndexedMembership(baseIndex, snapshot.membership());
   }
 
   /** The last compacted entry; 0 if there is none. */
@@ -89,7 +92,9 @@ public final class LogIndex {
     return count;
   }
 
-  /** The membership by the last configuration in the log, committed or not. */
+  /**
+   * Returns the latest configuration in the log, whether or not it is committed.
+   */
   public Membership membership() {
     return latest().membership;
   }
@@ -109,7 +114,7 @@ public final class LogIndex {
     return baseMembership.membership;
   }
 
-  private Placed latest() {
+  private IndexedMembership latest() {
     return memberships.isEmpty() ? baseMembership : memberships.getLast();
   }
 
@@ -131,7 +136,9 @@ public final class LogIndex {
     return index == baseIndex ? baseTerm : terms[slot(index)];
   }
 
-  /** Whether an entry is known to have a term. */
+  /**
+   * Returns whether the entry at {@code index} is known and has the given term.
+   */
   public boolean matches(long index, long term) {
     return knows(index) && term(index) == term;
   }
@@ -141,7 +148,9 @@ public final class LogIndex {
     return firsts[slot(index)];
   }
 
-  /** The last index of the batch that holds {@code index}; the base's for the base. */
+  /**
+   * Returns the last index of the batch that holds {@code index}, or the base index if that entry is compacted.
+   */
   public long batchLast(long index) {
     if (index <= baseIndex) {
       return baseIndex;
@@ -172,11 +181,10 @@ public final class LogIndex {
   }
 
   /**
-   * The first entry of the longest tail of whole batches that takes no more than {@code bytesMax};
-   * after the end if the last one is larger.
+   * Returns the first index of the longest suffix of whole batches that fits into {@code bytesMax}, or {@code lastIndex() + 1} if not even the last batch fits.
    */
   public long firstOfTail(long bytesMax) {
-    long limit = goneBytes + bytes() - bytesMax;
+    long limit = compactedBytes + bytes() - bytesMax;
     int low = from;
     int high = from + count;
     while (low < high) {
@@ -200,7 +208,7 @@ public final class LogIndex {
 
   /** The size of all batches in the log, in bytes. */
   public long bytes() {
-    return count == 0 ? 0 : ends[from + count - 1] - goneBytes;
+    return count == 0 ? 0 : ends[from + count - 1] - compactedBytes;
   }
 
   /**
@@ -234,16 +242,16 @@ public final class LogIndex {
               .formatted(batch.firstIndex(), batch.term(), lastIndex + 1, lastTerm()));
     }
     if (from + count == firsts.length) {
-      makeRoom();
+      ensureCapacity();
     }
     int at = from + count;
     firsts[at] = batch.firstIndex();
     terms[at] = batch.term();
-    ends[at] = (count == 0 ? goneBytes : ends[at - 1]) + batch.sizeBytes();
+    ends[at] = (count == 0 ? compactedBytes : ends[at - 1]) + batch.sizeBytes();
     count++;
     lastIndex = batch.lastIndex();
     if (batch.payload() instanceof Payload.Configuration configuration) {
-      memberships.add(new Placed(batch.firstIndex(), configuration.membership()));
+      memberships.add(new IndexedMembership(batch.firstIndex(), configuration.membership()));
     }
   }
 
@@ -267,17 +275,17 @@ public final class LogIndex {
    * @return the new base: the last compacted entry
    */
   public long compactTo(long index) {
-    int gone = 0;
-    while (gone < count && last(from + gone) <= index) {
-      gone++;
+    int removed = 0;
+    while (removed < count && last(from + removed) <= index) {
+      removed++;
     }
-    if (gone > 0) {
-      int lastGone = from + gone - 1;
-      baseIndex = last(lastGone);
-      baseTerm = terms[lastGone];
-      goneBytes = ends[lastGone];
-      from += gone;
-      count -= gone;
+    if (removed > 0) {
+      int lastRemoved = from + removed - 1;
+      baseIndex = last(lastRemoved);
+      baseTerm = terms[lastRemoved];
+      compactedBytes = ends[lastRemoved];
+      from += removed;
+      count -= removed;
       while (!memberships.isEmpty() && memberships.getFirst().index <= baseIndex) {
         baseMembership = memberships.removeFirst();
       }
@@ -292,13 +300,13 @@ public final class LogIndex {
     memberships.clear();
     baseIndex = snapshot.index();
     baseTerm = snapshot.term();
-    baseMembership = new Placed(snapshot.index(), snapshot.membership());
+    baseMembership = new IndexedMembership(snapshot.index(), snapshot.membership());
     lastIndex = baseIndex;
-    goneBytes = 0;
+    compactedBytes = 0;
   }
 
   private long start(int slot) {
-    return slot == from ? goneBytes : ends[slot - 1];
+    return slot == from ? compactedBytes : ends[slot - 1];
   }
 
   private long last(int slot) {
@@ -320,7 +328,7 @@ public final class LogIndex {
     return found >= 0 ? found : -found - 2;
   }
 
-  private void makeRoom() {
+  private void ensureCapacity() {
     int size = count > firsts.length / 2 ? firsts.length * 2 : firsts.length;
     firsts = moved(firsts, size);
     terms = moved(terms, size);

@@ -121,9 +121,9 @@ public record Membership(
       throw new MembershipException(Rule.ALREADY_JOINT, this);
     }
     Membership after = withAll(changes);
-    int made = after.voters.filter(node -> !voters.contains(node)).size();
-    int unmade = voters.filter(node -> !after.voters.contains(node)).size();
-    if (made + unmade > 1) {
+    int added = after.voters.filter(node -> !voters.contains(node)).size();
+    int removed = voters.filter(node -> !after.voters.contains(node)).size();
+    if (added + removed > 1) {
       throw new MembershipException(Rule.TOO_MANY_AT_ONCE, this);
     }
     return after;
@@ -175,15 +175,15 @@ public record Membership(
 
   private Membership with(MembershipChange change) {
     long node = change.node();
-    Membership gone = without(node);
+    Membership withoutNode = without(node);
     return switch (change) {
-      case MembershipChange.AddVoter voter -> gone.voters(gone.voters.with(node));
-      case MembershipChange.AddLearner learner -> gone.withLearner(node);
+      case MembershipChange.AddVoter voter -> withoutNode.voters(withoutNode.voters.with(node));
+      case MembershipChange.AddLearner learner -> withoutNode.withLearner(node);
       case MembershipChange.Join join ->
           outgoing.contains(node) || voters.contains(node)
-              ? gone.voters(gone.voters.with(node))
-              : gone.withLearner(node).promoting(gone.promoting.with(node));
-      case MembershipChange.Remove remove -> gone;
+              ? withoutNode.voters(withoutNode.voters.with(node))
+              : withoutNode.withLearner(node).promoting(withoutNode.promoting.with(node));
+      case MembershipChange.Remove remove -> withoutNode;
     };
   }
 

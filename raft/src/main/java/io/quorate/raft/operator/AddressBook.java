@@ -21,9 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The addresses that this node has learnt, in the file {@code addresses.json}. One that an operator
- * gave replaces the configured one; one from another node's configuration only fills a gap.
- * Thread-safe.
+ * The peer addresses that this node has learned at runtime, persisted in {@code addresses.json}. An address set by an operator overrides the configured one. An address from another node's configuration is used only if none is configured locally. Thread-safe.
  */
 final class AddressBook {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorService.class);
@@ -33,8 +31,7 @@ final class AddressBook {
 
   /**
    * The address of a node.
-   *
-   * @param version 0 from a configuration; higher with each address that an operator gives
+   * @param version 0 for a configured address; increases with each address that an operator sets
    */
   record Entry(String node, String address, long version) {
     Entry {
@@ -46,8 +43,10 @@ final class AddressBook {
       return Long.parseUnsignedLong(node);
     }
 
-    /** Of two that were given at once, all nodes choose the same. */
-    Entry or(Entry other) {
+    /**
+     * Returns the entry with the higher version. Concurrent updates are ordered by address, so that all nodes converge on the same one.
+     */
+    Entry newer(Entry other) {
       return other.version > version
               || (other.version == version && version > 0 && other.address.compareTo(address) > 0)
           ? other
@@ -86,18 +85,20 @@ final class AddressBook {
 
   private Map<Long, Entry> with(Collection<Entry> more) {
     Map<Long, Entry> all = new TreeMap<>(learnt);
-    more.forEach(entry -> all.merge(entry.id(), entry, Entry::or));
+    more.forEach(entry -> all.merge(entry.id(), entry, Entry::newer));
     return all;
   }
 
-  /** Uses what is new among these. They hold even if the disk has no room for them yet. */
+  /**
+   * Merges entries into the address book. They take effect even if they cannot be persisted; the next merge retries the write.
+   */
   void merge(Collection<Entry> more) {
     lock.lock();
     try {
       Map<Long, Entry> next = with(more);
       if (!next.equals(learnt)) {
         learnt = next;
-        port.overlay(this::over);
+        port.overlay(this::overlayOn);
       }
       if (!next.equals(stored)) {
         write(next);
@@ -122,7 +123,7 @@ final class AddressBook {
     disk.syncDirectory();
   }
 
-  private Map<Long, PeerAddress> over(Map<Long, PeerAddress> configured) {
+  private Map<Long, PeerAddress> overlayOn(Map<Long, PeerAddress> configured) {
     Map<Long, PeerAddress> all = new TreeMap<>(configured);
     learnt.forEach(
         (id, entry) -> {
@@ -133,27 +134,33 @@ final class AddressBook {
     return all;
   }
 
-  /** An operator gives a node's address. */
+  /**
+   * Sets a node's address on behalf of an operator, overriding all known versions.
+   */
   void put(long node, PeerAddress address) {
     long latest = learnt.values().stream().mapToLong(Entry::version).max().orElse(0);
     merge(List.of(new Entry(NodeReport.text(node), address.toString(), latest + 1)));
   }
 
-  /** All that are in use. This node's own is the one that others use, if they have told it. */
+  /**
+   * Returns the effective addresses. For this node, an address learned from its peers takes precedence over the advertised one.
+   */
   Map<Long, PeerAddress> all() {
-    Map<Long, PeerAddress> all = over(port.peers());
+    Map<Long, PeerAddress> all = overlayOn(port.peers());
     all.putIfAbsent(self, advertised);
     return all;
   }
 
-  /** The same, to be sent to others. */
+  /**
+   * Returns the effective addresses with their versions, for sending to other nodes.
+   */
   List<Entry> entries() {
     Map<Long, Entry> entries = new TreeMap<>();
     all()
         .forEach(
             (id, address) ->
                 entries.put(id, new Entry(NodeReport.text(id), address.toString(), 0)));
-    learnt.forEach((id, entry) -> entries.merge(id, entry, Entry::or));
+    learnt.forEach((id, entry) -> entries.merge(id, entry, Entry::newer));
     return List.copyOf(entries.values());
   }
 }

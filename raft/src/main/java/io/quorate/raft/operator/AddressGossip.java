@@ -13,10 +13,12 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Sends the address book to the members that may lack it. */
 final class AddressGossip implements Runnable {
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** All are told again after so many rounds: one may have lost its directory. */
-  private static final int AGAIN_ROUNDS = 10;
+  /**
+   * The number of rounds after which the addresses are resent to all members, in case one has lost its directory.
+   */
+  private static final int RESEND_ROUNDS = 10;
 
   private final Nodes nodes;
   private volatile boolean stopped;
@@ -27,16 +29,16 @@ final class AddressGossip implements Runnable {
 
   @Override
   public void run() {
-    Map<String, List<AddressBook.Entry>> told = new HashMap<>();
+    Map<String, List<AddressBook.Entry>> delivered = new HashMap<>();
     for (long round = 0; !stopped && !nodes.server().isClosed(); round++) {
-      if (round % AGAIN_ROUNDS == 0) {
-        told.clear();
+      if (round % RESEND_ROUNDS == 0) {
+        delivered.clear();
       }
       List<AddressBook.Entry> entries = nodes.addresses().entries();
-      List<String> due = members().stream().filter(id -> !entries.equals(told.get(id))).toList();
+      List<String> due = members().stream().filter(id -> !entries.equals(delivered.get(id))).toList();
       Set<String> failed = nodes.sendAddresses(due);
-      due.stream().filter(id -> !failed.contains(id)).forEach(id -> told.put(id, entries));
-      LockSupport.parkNanos(PAUSE.toNanos());
+      due.stream().filter(id -> !failed.contains(id)).forEach(id -> delivered.put(id, entries));
+      LockSupport.parkNanos(INTERVAL.toNanos());
     }
   }
 

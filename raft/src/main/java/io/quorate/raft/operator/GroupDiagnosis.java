@@ -13,10 +13,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers of a group's nodes, and what follows from them. Pure.
- *
- * @param self the node that has asked; it is among the answers
- * @param failures by id, why a node has not answered
+ * Derives the health of a group from the reports of its nodes. Performs no I/O.
+ * @param self the node that collected the reports, which include its own
+ * @param answers the report of each node that responded, by id
+ * @param failures the error for each node that did not respond, by id
  */
 record GroupDiagnosis(
     String self,
@@ -31,7 +31,9 @@ record GroupDiagnosis(
   private static final long LAG_MAX = 10_000;
   private static final long FREE_BYTES_MIN = 256 << 20;
 
-  /** The answer that knows most: that of the latest leader, or else of the longest log. */
+  /**
+   * Returns the most authoritative report, preferring a leader, then the highest term, then the longest log.
+   */
   NodeReport best() {
     return Collections.max(
         answers.values(),
@@ -40,7 +42,9 @@ record GroupDiagnosis(
             .thenComparingLong(NodeReport::lastIndex));
   }
 
-  /** Whether a node runs; one without an operator service does if the leader hears it. */
+  /**
+   * Returns whether a node responded or is in contact with the leader. The latter covers nodes without an operator service.
+   */
   private boolean isReachable(String id) {
     return answers.containsKey(id) || (best().leads() && !isSilent(id));
   }
@@ -52,14 +56,18 @@ record GroupDiagnosis(
         && best.followers().getOrDefault(id, NodeReport.SILENT).equals(NodeReport.SILENT);
   }
 
-  /** Whether a member has answered that the leader has not heard from again yet. */
+  /**
+   * Returns whether a member responded although the leader still considers it inactive, as happens just after a restart.
+   */
   boolean isAnyReturning() {
     return best().members().keySet().stream()
         .anyMatch(id -> answers.containsKey(id) && isSilent(id));
   }
 
-  /** Whether it is known to be able to acknowledge a command now. */
-  boolean works(String id) {
+  /**
+   * Returns whether a node is known to be able to acknowledge new commands.
+   */
+  boolean isHealthy(String id) {
     NodeReport node = answers.get(id);
     return node != null
         && node.stopped() == null
@@ -69,18 +77,20 @@ record GroupDiagnosis(
         && !isSilent(id);
   }
 
-  /** How many of these voters may still fail. */
-  int spare(Set<String> voters) {
-    return (int) voters.stream().filter(this::works).count() - (voters.size() / 2 + 1);
+  /**
+   * Returns how many more of these voters may fail; negative if the healthy ones are not a majority.
+   */
+  int failuresTolerated(Set<String> voters) {
+    return (int) voters.stream().filter(this::isHealthy).count() - (voters.size() / 2 + 1);
   }
 
   GroupReport report(int group, Map<Long, PeerAddress> addresses) {
     NodeReport best = best();
-    int spare =
+    int failuresTolerated =
         Math.min(
-            spare(best.voters()),
-            best.formerVoters().isEmpty() ? Integer.MAX_VALUE : spare(best.formerVoters()));
-    List<String> problems = ofGroup(best, spare);
+            failuresTolerated(best.voters()),
+            best.formerVoters().isEmpty() ? Integer.MAX_VALUE : failuresTolerated(best.formerVoters()));
+    List<String> problems = groupProblems(best, failuresTolerated);
     List<GroupReport.Member> members = new ArrayList<>();
     best.members()
         .forEach(
@@ -95,14 +105,14 @@ record GroupDiagnosis(
                       node == null ? null : Math.max(0, best.commitIndex() - node.appliedIndex()),
                       silence(id).orElse(null),
                       node));
-              String problem = node == null ? ofMissing(id) : ofNode(node, kind);
+              String problem = node == null ? missingNodeProblem(id) : nodeProblem(node, kind);
               if (problem != null) {
                 problems.add("node " + id + " " + problem);
               }
             });
     members.sort(Comparator.comparing(member -> new BigInteger(member.id())));
     return new GroupReport(
-        group, best.leads() ? best.id() : null, spare, List.copyOf(members), List.copyOf(problems));
+        group, best.leads() ? best.id() : null, failuresTolerated, List.copyOf(members), List.copyOf(problems));
   }
 
   private Optional<Long> silence(String id) {
@@ -111,7 +121,7 @@ record GroupDiagnosis(
         .min(Long::compare);
   }
 
-  private List<String> ofGroup(NodeReport best, int spare) {
+  private List<String> groupProblems(NodeReport best, int failuresTolerated) {
     List<String> problems = new ArrayList<>();
     Set<String> voters = best.voters();
     if (!best.members().containsKey(self)) {
@@ -120,23 +130,23 @@ record GroupDiagnosis(
               ? "node " + self + " is waiting to be added: run add with the address of a member"
               : "node " + self + " is not a member: add it, or stop it or drop the group there");
     }
-    List<String> out = voters.stream().filter(id -> !works(id)).toList();
-    if (!out.isEmpty()) {
+    List<String> unhealthy = voters.stream().filter(id -> !isHealthy(id)).toList();
+    if (!unhealthy.isEmpty()) {
       String how =
-          out.stream().anyMatch(answers::containsKey)
+          unhealthy.stream().anyMatch(answers::containsKey)
               ? "cannot take writes"
               : "unreachable"
-                  + out.stream()
+                  + unhealthy.stream()
                       .flatMap(id -> silence(id).stream())
                       .min(Long::compare)
                       .map(millis -> " for " + ReportText.time(millis))
                       .orElse("");
       problems.add(
-          "%s of %s voters %s: %s".formatted(out.size(), voters.size(), how, consequence(spare)));
+          "%s of %s voters %s: %s".formatted(unhealthy.size(), voters.size(), how, consequence(failuresTolerated)));
     }
     if (!best.leads() && !voters.isEmpty()) {
       problems.add(
-          spare < 0
+          failuresTolerated < 0
               ? "no leader: start the voters that are missing; if their disks are lost for good,"
                   + " see ./quorate raft recover --help"
               : "no leader is responding: if this lasts more than a few seconds, check that all"
@@ -152,18 +162,18 @@ record GroupDiagnosis(
     return problems;
   }
 
-  private static String consequence(int spare) {
-    if (spare < 0) {
+  private static String consequence(int failuresTolerated) {
+    if (failuresTolerated < 0) {
       return "the others do not form a majority";
     }
-    return spare == 0 ? "the next failure stops this group" : spare + " more may fail";
+    return failuresTolerated == 0 ? "the next failure stops this group" : failuresTolerated + " more may fail";
   }
 
   private HealthNote note(String id) {
     return notes.getOrDefault(id, HealthNote.NONE);
   }
 
-  private String ofMissing(String id) {
+  private String missingNodeProblem(String id) {
     if (note(id).isForeignTo(note(self))) {
       return FOREIGN;
     }
@@ -175,7 +185,7 @@ record GroupDiagnosis(
                 : "start it, or remove it and add another");
   }
 
-  private @Nullable String ofNode(NodeReport node, String kind) {
+  private @Nullable String nodeProblem(NodeReport node, String kind) {
     long behind = best().commitIndex() - node.lastIndex();
     if (node.stopped() != null) {
       return "has stopped (" + node.stopped() + "): correct the cause and restart it";

@@ -21,15 +21,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that change members or the leader. They are checked and carried out at the leader.
+ * The operator commands that change the membership or transfer leadership. They are forwarded to the leader, which validates and executes them.
  */
 final class LeaderCommands {
-  /** Longer than an election: without a majority, nobody should wait for the whole timeout. */
+  /**
+   * How long to retry while there is no leader. It outlasts an election, but lets a command fail before its full timeout if the quorum is lost.
+   */
   private static final Duration LEADER_WAIT = Duration.ofSeconds(15);
 
   private final Nodes nodes;
 
-  /** A removal at a time: each of two may be safe only without the other. */
+  /**
+   * The groups with a removal in progress. Removals are serialized, because two that each pass the quorum check could together lose the quorum.
+   */
   private final Set<Integer> removing = ConcurrentHashMap.newKeySet();
 
   LeaderCommands(Nodes nodes) {
@@ -43,20 +47,19 @@ final class LeaderCommands {
   }
 
   /**
-   * Repeats what had no effect because the leader or the members were changing.
-   *
-   * @param leaderWait begins with the first failure: an attempt may have waited for late nodes
+   * Retries an attempt that had no effect because the leader or the membership was changing.
+   * @param leaderWait supplies the retry deadline. It starts at the first failure, because the first attempt may itself have waited for slow nodes
    */
   static String repeat(Supplier<String> attempt, TimeLimit time, Supplier<TimeLimit> leaderWait) {
-    TimeLimit patience = null;
+    TimeLimit retryDeadline = null;
     while (true) {
       try {
         return attempt.get();
       } catch (OperatorException e) {
-        if (patience == null) {
-          patience = leaderWait.get();
+        if (retryDeadline == null) {
+          retryDeadline = leaderWait.get();
         }
-        if (e.reason() != Reason.UNAVAILABLE || !time.pause() || !patience.pause()) {
+        if (e.reason() != Reason.UNAVAILABLE || !time.pause() || !retryDeadline.pause()) {
           throw e;
         }
       }
@@ -69,7 +72,7 @@ final class LeaderCommands {
       return switch (request.command()) {
         case ADD, ADD_LEARNER -> add(request, time);
         case PROMOTE -> promote(request, time);
-        case REMOVE -> removeAlone(request, time);
+        case REMOVE -> removeExclusively(request, time);
         default -> transfer(request, time);
       };
     }
@@ -99,9 +102,9 @@ final class LeaderCommands {
         .addresses()
         .all()
         .forEach(
-            (other, its) -> {
+            (other, otherAddress) -> {
               if (other != request.node()
-                  && its.equals(address)
+                  && otherAddress.equals(address)
                   && members.containsKey(NodeReport.text(other))) {
                 throw new OperatorException(
                     Reason.REFUSED,
@@ -109,7 +112,7 @@ final class LeaderCommands {
                         .formatted(address, NodeReport.text(other)));
               }
             });
-    String absence = absence(request, address, members.containsKey(id));
+    String probeFailure = probeFailure(request, address, members.containsKey(id));
     nodes.addresses().put(request.node(), address);
     nodes.sendAddresses(
         Stream.concat(members.keySet().stream(), Stream.of(id)).distinct().toList());
@@ -124,20 +127,21 @@ final class LeaderCommands {
     } else if (!NodeReport.JOINING.equals(members.get(id))) {
       return "node %s is a %s, at %s".formatted(id, members.get(id), address);
     }
-    if (absence != null) {
+    if (probeFailure != null) {
       return "node %s is added, but does not answer (%s): start it; until then it has no vote"
-          .formatted(id, absence);
+          .formatted(id, probeFailure);
     }
-    return isLearner ? "node " + id + " is a learner" : awaitVote(request, time);
+    return isLearner ? "node " + id + " is a learner" : awaitPromotion(request, time);
   }
 
   /**
-   * Why the node does not answer at that address; {@code null} if it does. Refuses a wrong node.
+   * Probes the node at an address, and rejects the command if the wrong node responds or adding it would be unsafe.
+   * @return the error if the node is unreachable; {@code null} if it responds
    */
-  private @Nullable String absence(Request request, PeerAddress address, boolean isMember) {
-    NodeReport there;
+  private @Nullable String probeFailure(Request request, PeerAddress address, boolean isMember) {
+    NodeReport remote;
     try {
-      there = nodes.report(request.group(), request.node(), address);
+      remote = nodes.report(request.group(), request.node(), address);
     } catch (OperatorException e) {
       if (e.reason() == Reason.REFUSED) {
         throw e;
@@ -150,7 +154,7 @@ final class LeaderCommands {
       }
       return e.getMessage();
     }
-    if (!isMember && there.lastIndex() > 0) {
+    if (!isMember && remote.lastIndex() > 0) {
       throw new OperatorException(
           Reason.UNSAFE,
           "node %s already has entries for group %s, which may belong to a different group with that id: drop the group there, or start the node on an empty directory, without members"
@@ -159,7 +163,7 @@ final class LeaderCommands {
     return null;
   }
 
-  private String awaitVote(Request request, TimeLimit time) {
+  private String awaitPromotion(Request request, TimeLimit time) {
     time.until(
         () -> {
           NodeReport own = nodes.own(request.group());
@@ -195,10 +199,10 @@ final class LeaderCommands {
       }
       change(request, new MembershipChange.Join(request.node()), time);
     }
-    return awaitVote(request, time);
+    return awaitPromotion(request, time);
   }
 
-  private String removeAlone(Request request, TimeLimit time) {
+  private String removeExclusively(Request request, TimeLimit time) {
     if (!removing.add(request.group())) {
       throw new OperatorException(Reason.UNAVAILABLE, "another node is being removed");
     }
@@ -213,7 +217,7 @@ final class LeaderCommands {
     String id = id(request);
     GroupDiagnosis survey =
         nodes.survey(
-            request.group(), time, now -> request.acceptsRisk() || now.spare(others(now, id)) >= 0);
+            request.group(), time, now -> request.acceptsRisk() || now.failuresTolerated(others(now, id)) >= 0);
     if (kind(survey, id).equals(NodeReport.VOTER)) {
       Set<String> rest = others(survey, id);
       if (rest.isEmpty()) {
@@ -221,11 +225,11 @@ final class LeaderCommands {
             Reason.REFUSED,
             "node: " + id + " is the last voter (expected: another one first; drop ends a group)");
       }
-      if (survey.spare(rest) < 0 && !request.acceptsRisk()) {
+      if (survey.failuresTolerated(rest) < 0 && !request.acceptsRisk()) {
         throw new OperatorException(
             Reason.UNSAFE,
             "without node %s, only %s of the voters %s work, which is no majority: repair or remove the others first, or use --risk-losing-quorum"
-                .formatted(id, rest.stream().filter(survey::works).toList(), rest));
+                .formatted(id, rest.stream().filter(survey::isHealthy).toList(), rest));
       }
     }
     change(request, new MembershipChange.Remove(request.node()), time);
@@ -239,12 +243,12 @@ final class LeaderCommands {
   }
 
   private static List<String> successors(GroupDiagnosis survey) {
-    return others(survey, survey.self()).stream().filter(survey::works).toList();
+    return others(survey, survey.self()).stream().filter(survey::isHealthy).toList();
   }
 
   private static boolean hasSuccessor(GroupDiagnosis survey, Request request) {
-    List<String> able = successors(survey);
-    return request.node() == 0 ? !able.isEmpty() : able.contains(id(request));
+    List<String> candidates = successors(survey);
+    return request.node() == 0 ? !candidates.isEmpty() : candidates.contains(id(request));
   }
 
   private String transfer(Request request, TimeLimit time) {
@@ -252,17 +256,17 @@ final class LeaderCommands {
     if (request.node() != nodes.self()) {
       GroupDiagnosis survey =
           nodes.survey(request.group(), time, now -> hasSuccessor(now, request));
-      List<String> able = successors(survey);
+      List<String> candidates = successors(survey);
       if (!hasSuccessor(survey, request)) {
         throw new OperatorException(
             Reason.REFUSED,
             "node: %s (expected: another healthy voter, one of %s)"
-                .formatted(request.node() == 0 ? "any" : id(request), able));
+                .formatted(request.node() == 0 ? "any" : id(request), candidates));
       }
       String to =
           request.node() == 0
               ? Collections.max(
-                  able,
+                  candidates,
                   Comparator.comparingLong(
                       id -> requireNonNull(survey.answers().get(id)).lastIndex()))
               : id(request);
@@ -273,7 +277,9 @@ final class LeaderCommands {
     return "node " + NodeReport.text(awaitLeader(() -> node.role().leader(), time)) + " leads";
   }
 
-  /** A node that has stepped down knows no leader until the next one has reached it. */
+  /**
+   * Waits for the id of the new leader, which a node that has stepped down learns only from that leader's first message.
+   */
   static long awaitLeader(LongSupplier known, TimeLimit time) {
     AtomicLong leader = new AtomicLong();
     time.until(

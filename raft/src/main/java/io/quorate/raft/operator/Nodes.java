@@ -20,13 +20,19 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Asks this node and the others. Thread-safe; methods block. */
+/**
+ * Queries the local node and the operator services of its peers. Thread-safe; methods block.
+ */
 record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook addresses) {
-  /** How long a consensus thread may take for a question; the network gets as much again. */
-  static final Duration ANSWER_TIME = Duration.ofSeconds(2);
+  /**
+   * The timeout for a query to a consensus thread. Remote calls add the same amount for the network.
+   */
+  static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
-  /** For how long nodes that are late are asked again before a command is refused. */
-  private static final Duration LATE_MAX = Duration.ofSeconds(20);
+  /**
+   * How long slow nodes are retried before a command is rejected.
+   */
+  private static final Duration SLOW_NODE_WAIT = Duration.ofSeconds(20);
 
   long self() {
     return server.config().node();
@@ -55,7 +61,7 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
   NodeReport own(int group) {
     return NodeReport.of(
         server,
-        TimeLimit.of(ANSWER_TIME)
+        TimeLimit.of(RESPONSE_TIMEOUT)
             .await(
                 node(group).diagnostics(),
                 "the consensus thread of node "
@@ -74,7 +80,7 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
                 node,
                 address,
                 Request.JSON.encode(request.to(nameOf(node), time)),
-                time.plus(ANSWER_TIME)));
+                time.plus(RESPONSE_TIMEOUT)));
   }
 
   NodeReport report(int group, long node, @Nullable PeerAddress address) {
@@ -86,11 +92,11 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
         node,
         address,
         new Request(Request.Command.REPORT, group, 0, null, false, 1, null, List.of()),
-        ANSWER_TIME);
+        RESPONSE_TIMEOUT);
   }
 
   /**
-   * The report of a node from another group is rejected: its term and its members would mislead.
+   * Fetches a node's report. A report from a node with a different group identity is rejected, because its term and membership would distort the diagnosis.
    */
   private NodeReport report(
       int group, long node, @Nullable PeerAddress address, Map<String, HealthNote> notes) {
@@ -106,11 +112,13 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
 
   HealthNote health(int group) {
     return HealthNote.of(
-        TimeLimit.of(ANSWER_TIME)
+        TimeLimit.of(RESPONSE_TIMEOUT)
             .await(node(group).health(), "the consensus thread does not answer"));
   }
 
-  /** Asks all members at once, and then those that only they know of. */
+  /**
+   * Collects reports from all members concurrently, and then from any further members that the most authoritative report lists.
+   */
   GroupDiagnosis survey(int group) {
     NodeReport own = own(group);
     GroupDiagnosis survey =
@@ -128,7 +136,7 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
       survey
           .failures()
           .putAll(
-              atOnce(
+              runConcurrently(
                   next,
                   id ->
                       survey
@@ -140,40 +148,43 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
   }
 
   /**
-   * The same before a change. It is repeated while it does not allow the change and a node was
-   * late: one that is busy for a moment, as after its start, is no reason to refuse.
+   * Collects reports for the safety check of a change. Retries while the check fails and some node is slow, so that a briefly busy node, such as one that has just started, does not cause a rejection.
    */
   GroupDiagnosis survey(int group, TimeLimit time, Predicate<GroupDiagnosis> allows) {
-    TimeLimit patience = TimeLimit.of(LATE_MAX);
+    TimeLimit retryDeadline = TimeLimit.of(SLOW_NODE_WAIT);
     while (true) {
-      TimeLimit answers = TimeLimit.of(ANSWER_TIME);
+      TimeLimit answers = TimeLimit.of(RESPONSE_TIMEOUT);
       GroupDiagnosis survey = survey(group);
       boolean isAnyLate =
           (answers.isOver() && !survey.failures().isEmpty()) || survey.isAnyReturning();
       boolean hasTime =
-          !patience.isOver() && time.left().compareTo(ANSWER_TIME.multipliedBy(2)) > 0;
-      if (!isAnyLate || !hasTime || allows.test(survey) || !patience.pause()) {
+          !retryDeadline.isOver() && time.left().compareTo(RESPONSE_TIMEOUT.multipliedBy(2)) > 0;
+      if (!isAnyLate || !hasTime || allows.test(survey) || !retryDeadline.pause()) {
         return survey;
       }
     }
   }
 
-  /** Tells nodes all addresses; returns those that have not taken them. */
+  /**
+   * Sends the address book to the given nodes; returns those for which the call failed.
+   */
   Set<String> sendAddresses(Collection<String> to) {
     Request request =
         new Request(Request.Command.ADDRESSES, 0, 0, null, false, 1, null, addresses.entries());
-    return atOnce(
+    return runConcurrently(
             to,
             id -> {
               if (id != self()) {
-                call(id, addresses.all().get(id), request, ANSWER_TIME);
+                call(id, addresses.all().get(id), request, RESPONSE_TIMEOUT);
               }
             })
         .keySet();
   }
 
-  /** Returns the failures by id. */
-  private static Map<String, String> atOnce(Collection<String> ids, LongConsumer task) {
+  /**
+   * Runs a task for each node concurrently; returns the error messages by node id.
+   */
+  private static Map<String, String> runConcurrently(Collection<String> ids, LongConsumer task) {
     Map<String, String> failures = new ConcurrentHashMap<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (String id : ids) {

@@ -93,7 +93,7 @@ public final class OperatorService implements AutoCloseable {
     OperatorService service =
         new OperatorService(new Nodes(server, port.qualifiedCluster(), port, addresses));
     port.serve(
-        service::answer,
+        service::handle,
         Map.of("alive", service::isAlive, "ready", service::isReady, "", service::isReady));
     Thread.ofVirtual().name("quorate-raft-addresses").start(service.gossip);
     if (!port.isAuthenticated()) {
@@ -107,7 +107,7 @@ public final class OperatorService implements AutoCloseable {
 
   /** Returns an operator that calls this service directly, within this process. */
   public RaftOperator operator() {
-    return new RaftOperator((request, timeout) -> answer(request));
+    return new RaftOperator((request, timeout) -> handle(request));
   }
 
   /**
@@ -127,7 +127,9 @@ public final class OperatorService implements AutoCloseable {
     return !nodes.joined().isEmpty() && holdsForAll(OperatorService::isReady);
   }
 
-  /** Reads only where there is a leader: others would pile up until there is one. */
+  /**
+   * Checks readiness with a linearizable read. The read is skipped while there is no leader, because the reads of repeated probes would accumulate.
+   */
   private static CompletableFuture<Boolean> isReady(RaftNode node) {
     return node.status()
         .thenCompose(
@@ -137,24 +139,24 @@ public final class OperatorService implements AutoCloseable {
                     : node.read(() -> true));
   }
 
-  private boolean holdsForAll(Function<RaftNode, CompletableFuture<Boolean>> question) {
-    List<CompletableFuture<Boolean>> answers =
+  private boolean holdsForAll(Function<RaftNode, CompletableFuture<Boolean>> check) {
+    List<CompletableFuture<Boolean>> results =
         nodes.joined().stream()
             .map(
                 node ->
-                    question
+                    check
                         .apply(node)
                         .exceptionally(refused -> false)
                         .completeOnTimeout(
-                            false, Nodes.ANSWER_TIME.toMillis(), TimeUnit.MILLISECONDS))
+                            false, Nodes.RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
             .toList();
-    return answers.stream().allMatch(CompletableFuture::join);
+    return results.stream().allMatch(CompletableFuture::join);
   }
 
-  private byte[] answer(byte[] request) {
+  private byte[] handle(byte[] request) {
     Reply reply;
     try {
-      reply = answer(Request.JSON.decode(request));
+      reply = handle(Request.JSON.decode(request));
     } catch (OperatorException e) {
       reply = Reply.failed(e.reason(), e);
     } catch (PayloadException | IllegalArgumentException e) {
@@ -163,7 +165,7 @@ public final class OperatorService implements AutoCloseable {
     return Reply.JSON.encode(reply);
   }
 
-  private Reply answer(Request request) {
+  private Reply handle(Request request) {
     String self = nodes.nameOf(nodes.self());
     if (request.recipient() != null && !request.recipient().equals(self)) {
       throw new OperatorException(
@@ -200,7 +202,9 @@ public final class OperatorService implements AutoCloseable {
     return Reply.done(done);
   }
 
-  /** After a read, where there is a leader: a backup should have all that was acknowledged. */
+  /**
+   * Takes a snapshot and returns its path. If there is a leader, a linearizable read comes first, so that the snapshot includes every acknowledged write.
+   */
   private String snapshot(int group, TimeLimit time) {
     RaftNode node = nodes.node(group);
     boolean isCurrent =
@@ -215,7 +219,7 @@ public final class OperatorService implements AutoCloseable {
               + " snapshot)");
     }
     node.snapshot();
-    String late =
+    String timeoutMessage =
         "the snapshot is not written yet; if it has failed, the node has logged"
             + " raft.snapshot.failed";
     // The status also counts the checkpoints of a durable state machine, which have no such file.
@@ -224,7 +228,7 @@ public final class OperatorService implements AutoCloseable {
         () ->
             nodes.own(group).snapshotIndex() >= own.appliedIndex()
                 && newestSnapshot(directory, own.appliedIndex()).isPresent(),
-        late);
+        timeoutMessage);
     return newestSnapshot(directory, own.appliedIndex()).orElseThrow().toString();
   }
 

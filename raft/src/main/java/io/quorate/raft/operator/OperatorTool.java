@@ -64,7 +64,9 @@ public final class OperatorTool {
     this.out = out;
   }
 
-  /** Exits with 0 if it is done or the group is healthy, 1 if not, 2 for wrong arguments. */
+  /**
+   * Runs the tool. Exits with 0 on success, 1 if the command failed or the group is unhealthy, and 2 for invalid arguments.
+   */
   public static void main(String[] arguments) {
     System.exit(
         run(
@@ -113,7 +115,9 @@ public final class OperatorTool {
     return arguments.isOn(option);
   }
 
-  /** Node ids are unsigned. */
+  /**
+   * Parses {@code --node} as an unsigned, nonzero id.
+   */
   private long node() {
     String value = arguments.required("--node");
     try {

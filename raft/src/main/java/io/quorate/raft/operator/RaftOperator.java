@@ -23,7 +23,9 @@ public final class RaftOperator {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(250);
 
-  /** On top of the timeout, so that the node's own words arrive. */
+  /**
+   * Added to the call's deadline, so that the node's more specific timeout error arrives before the client gives up.
+   */
   private static final Duration MARGIN = Duration.ofSeconds(10);
 
   private final BiFunction<byte[], Duration, byte[]> service;
@@ -88,7 +90,7 @@ public final class RaftOperator {
     return Reply.of(
         () ->
             service.apply(
-                request, MARGIN.plus(command == Command.STATUS ? Nodes.ANSWER_TIME : timeout)));
+                request, MARGIN.plus(command == Command.STATUS ? Nodes.RESPONSE_TIMEOUT : timeout)));
   }
 
   /**

@@ -8,10 +8,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a {@link Request}.
- *
- * @param failure {@code null} if it was carried out
- * @param text what was done, or why not
+ * The response to a {@link Request}.
+ * @param failure the kind of failure; {@code null} on success
+ * @param text a description of the result or the error
  */
 record Reply(
     @Nullable Reason failure, String text, @Nullable NodeReport node, @Nullable GroupReport group) {
@@ -25,7 +24,10 @@ record Reply(
     return new Reply(reason, String.valueOf(why.getMessage()), null, null);
   }
 
-  /** Makes a call, and throws what has failed on the way or at the other end. */
+  /**
+   * Makes a call and decodes the reply.
+   * @throws OperatorException if the transport, the decoding or the remote command failed
+   */
   static Reply of(Supplier<byte[]> call) {
     Reply reply;
     try {

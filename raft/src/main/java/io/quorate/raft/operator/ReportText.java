@@ -9,7 +9,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Reports as people read them. */
+/**
+ * Formats group reports as human-readable text.
+ */
 final class ReportText {
   private static final String UNKNOWN = "-";
 
@@ -47,7 +49,9 @@ final class ReportText {
             .collect(Collectors.joining());
   }
 
-  /** What other nodes and users' exceptions say cannot control a terminal. */
+  /**
+   * Replaces control characters, so that text from other nodes or from exceptions cannot inject terminal escape sequences.
+   */
   static String line(String text) {
     return text.replaceAll("\\p{Cc}+", " ");
   }

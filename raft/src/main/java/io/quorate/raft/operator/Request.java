@@ -7,13 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to an operator service; on the wire it is JSON.
- *
- * @param node that the command is about; 0 for none
- * @param acceptsRisk whether it is carried out although it is unsafe
- * @param recipient from another node: whom that one means, as {@code CLUSTER/ID}. Such a request is
- *     not forwarded
- * @param addresses for {@link Command#ADDRESSES}
+ * A request to an operator service, encoded as JSON.
+ * @param node the node to which the command applies; 0 for none
+ * @param acceptsRisk whether to execute the command even if it is unsafe
+ * @param recipient the intended receiver as {@code CLUSTER/ID}, set only on requests between nodes. Such a request is never forwarded
+ * @param addresses the payload of {@link Command#ADDRESSES}
  */
 record Request(
     Command command,
@@ -27,7 +25,9 @@ record Request(
   static final Codec<Request> JSON = Codec.json(Request.class);
   static final Duration TIMEOUT_MAX = Duration.ofDays(1);
 
-  /** The last two pass between nodes only. */
+  /**
+   * The kind of request. {@code REPORT} and {@code ADDRESSES} are used only between nodes.
+   */
   enum Command {
     STATUS,
     ADD,
@@ -52,8 +52,8 @@ record Request(
     }
   }
 
-  Request to(String itsRecipient, Duration left) {
+  Request to(String newRecipient, Duration left) {
     return new Request(
-        command, group, node, address, acceptsRisk, left.toMillis(), itsRecipient, addresses);
+        command, group, node, address, acceptsRisk, left.toMillis(), newRecipient, addresses);
   }
 }

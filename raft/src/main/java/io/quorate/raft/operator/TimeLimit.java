@@ -11,15 +11,19 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** The time that a command has left. */
+/**
+ * The deadline of an operator command, on the monotonic clock.
+ */
 record TimeLimit(long endNanos) {
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
   static TimeLimit of(Duration time) {
     return new TimeLimit(Ticker.system().nanos() + time.toNanos());
   }
 
-  /** At least a millisecond. */
+  /**
+   * Returns the remaining time, but at least one millisecond.
+   */
   Duration left() {
     return Duration.ofNanos(Math.max(1_000_000, endNanos - Ticker.system().nanos()));
   }
@@ -28,23 +32,29 @@ record TimeLimit(long endNanos) {
     return Ticker.system().nanos() - endNanos >= 0;
   }
 
-  /** Waits a moment before another attempt; returns false if there is no time for one. */
+  /**
+   * Sleeps before a retry; returns false if the deadline is too close or the thread was interrupted.
+   */
   boolean pause() {
-    LockSupport.parkNanos(PAUSE.toNanos());
-    return left().compareTo(PAUSE) > 0 && !Thread.currentThread().isInterrupted();
+    LockSupport.parkNanos(RETRY_DELAY.toNanos());
+    return left().compareTo(RETRY_DELAY) > 0 && !Thread.currentThread().isInterrupted();
   }
 
-  /** Waits for a condition; {@code otherwise} says how things stand if it does not come. */
-  void until(BooleanSupplier condition, String otherwise) {
+  /**
+   * Polls until a condition holds, and fails with the given message if the deadline expires.
+   */
+  void until(BooleanSupplier condition, String timeoutMessage) {
     while (!condition.getAsBoolean()) {
       if (!pause()) {
-        throw new OperatorException(Reason.UNFINISHED, otherwise);
+        throw new OperatorException(Reason.UNFINISHED, timeoutMessage);
       }
     }
   }
 
-  /** The same for a result. */
-  <T> T await(CompletableFuture<T> result, String otherwise) {
+  /**
+   * Waits for a result, and fails with the given message if the deadline expires.
+   */
+  <T> T await(CompletableFuture<T> result, String timeoutMessage) {
     try {
       return result.get(left().toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
@@ -53,9 +63,9 @@ record TimeLimit(long endNanos) {
           : new IllegalStateException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new OperatorException(Reason.UNFINISHED, otherwise);
+      throw new OperatorException(Reason.UNFINISHED, timeoutMessage);
     } catch (TimeoutException e) {
-      throw new OperatorException(Reason.UNFINISHED, otherwise);
+      throw new OperatorException(Reason.UNFINISHED, timeoutMessage);
     }
   }
 

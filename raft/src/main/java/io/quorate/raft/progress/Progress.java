@@ -57,7 +57,9 @@ public final class Progress {
   /** SNAPSHOT: the last entry of the snapshot that is being sent. */
   private long pendingSnapshot;
 
-  /** From the start of a snapshot until the entries behind it have arrived too. */
+  /**
+   * Whether the follower is receiving a snapshot or the entries that follow it.
+   */
   private boolean catchingUp;
 
   /** The last commit index that was sent, and the last one that the follower has acknowledged. */
@@ -68,24 +70,34 @@ public final class Progress {
   /** When the last message came from the follower. */
   private long lastActiveNanos;
 
-  /** The last heartbeat that the follower has answered. */
+  /**
+   * The last heartbeat round that the follower acknowledged.
+   */
   private long round;
 
   /** The boot of the follower that {@code match} belongs to. */
   private long boot;
 
-  /** Whether the follower has announced this boot, so that no other one counts. */
+  /**
+   * Whether the follower announced this boot in the start handshake. If so, messages with any other boot number are ignored.
+   */
   private boolean announced;
 
-  /** Whether it has all that was committed when this was last checked, since its boot. */
+  /**
+   * Whether the follower has held all committed entries at some point since its last restart.
+   */
   private boolean complete;
 
-  /** Whether it has lost data since it acknowledged anything, and what it has told before that. */
+  /**
+   * Whether the follower has lost data and awaits readmission. {@code lostSince} is the highest non-voter index that it may have reported before the loss.
+   */
   private boolean lost;
 
   private long lostSince;
 
-  /** The last heartbeat that it may have answered before it told when it had no vote. */
+  /**
+   * The latest heartbeat round that had been sent when the follower last reported a non-voter index.
+   */
   private long tookInRound;
 
   private int priority;
@@ -209,7 +221,7 @@ public final class Progress {
     sentCommit = commitIndex;
     nudge = false;
     switch (state) {
-      case PROBE -> probeIsUnderWay();
+      case PROBE -> markProbeSent();
       case REPLICATE -> {
         if (lastIndex >= next) {
           next = lastIndex + 1;
@@ -228,8 +240,8 @@ public final class Progress {
   public boolean acknowledged(long index, long commitIndex) {
     knownCommit = Math.max(knownCommit, commitIndex);
     inflight.freeTo(index);
-    boolean news = index > match;
-    if (news) {
+    boolean advanced = index > match;
+    if (advanced) {
       match = index;
     }
     if (index >= match && state == State.PROBE) {
@@ -238,7 +250,7 @@ public final class Progress {
       next = match + 1;
     }
     next = Math.max(next, match + 1);
-    return news;
+    return advanced;
   }
 
   /**
@@ -288,11 +300,11 @@ public final class Progress {
   public void snapshotSent(boolean delivered) {
     if (state == State.SNAPSHOT) {
       probeFrom(delivered ? pendingSnapshot + 1 : match + 1);
-      probeIsUnderWay();
+      markProbeSent();
     }
   }
 
-  private void probeIsUnderWay() {
+  private void markProbeSent() {
     probeSent = true;
     probeRound = sentRound;
   }
@@ -324,9 +336,9 @@ public final class Progress {
    * Records a heartbeat response. Messages that were sent before that heartbeat and are still
    * unacknowledged may have been lost.
    */
-  public void heartbeatAnswered(long answered, int itsPriority, long lastIndex, long commitIndex) {
+  public void heartbeatAnswered(long answered, int followerPriority, long lastIndex, long commitIndex) {
     round = Math.max(round, answered);
-    priority = itsPriority;
+    priority = followerPriority;
     if (answered > probeRound) {
       probeSent = false;
     }
@@ -342,10 +354,10 @@ public final class Progress {
    * Records that the follower announced a start. From now on, only messages with this boot number
    * count.
    */
-  public void started(long itsBoot) {
+  public void started(long followerBoot) {
     announced = true;
-    if (itsBoot != boot) {
-      adopt(itsBoot);
+    if (followerBoot != boot) {
+      adopt(followerBoot);
     }
   }
 
@@ -364,8 +376,7 @@ public final class Progress {
   }
 
   /**
-   * Records the index at which the follower reports that it had no vote, or 0 if it has no such
-   * index.
+   * Records the follower's {@linkplain io.quorate.raft.core.Starts#since non-voter index}, or 0 if it has none. An index from after its data loss shows that it is being readmitted, so its acknowledgements count again.
    */
   public void tookIn(long since) {
     lost &= since <= lostSince;
@@ -390,9 +401,9 @@ public final class Progress {
     announced = false;
   }
 
-  private void adopt(long itsBoot) {
+  private void adopt(long followerBoot) {
     boolean first = boot == 0;
-    boot = itsBoot;
+    boot = followerBoot;
     complete = false;
     lost = false;
     tookInRound = 0;
@@ -409,14 +420,14 @@ public final class Progress {
    * Checks the boot number of a message. If the follower has restarted, its earlier
    * acknowledgements are discarded.
    *
-   * @param itsBoot the boot number in the message
+   * @param followerBoot the boot number in the message
    * @return whether it is the latest known boot and the follower has not lost data
    */
-  public boolean speaksOf(long itsBoot) {
-    if (itsBoot > boot && !announced) {
-      adopt(itsBoot);
+  public boolean speaksOf(long followerBoot) {
+    if (followerBoot > boot && !announced) {
+      adopt(followerBoot);
     }
-    return itsBoot == boot && !lost;
+    return followerBoot == boot && !lost;
   }
 
   @Override

@@ -9,11 +9,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps from the core what the disk or the state machine could not take: the core cannot undo an
- * entry.
+ * Admission control: rejects input that the disk or the state machine cannot handle. This must happen before the input reaches the core, which cannot undo an append.
  */
 record Admission(ReplicaConfig config, RaftCore core, ReplicaStore store, SnapshotVault vault) {
-  /** What the core may see of a message; {@code null} if nothing. */
+  /**
+   * Returns the part of a message that may be passed to the core, or {@code null} to drop it.
+   */
   @Nullable Message of(Message message) {
     return switch (message) {
       case Message.Append append when !append.batches().isEmpty() && !store.hasRoom() ->
@@ -23,7 +24,9 @@ record Admission(ReplicaConfig config, RaftCore core, ReplicaStore store, Snapsh
     };
   }
 
-  /** New terms and configurations fit the reserve, so reads and membership changes go on. */
+  /**
+   * Trims a request to the batches before its first command. No-op and configuration entries fit into the reserved disk space, so reads and membership changes keep working on a full disk.
+   */
   private static @Nullable Message beforeCommands(Message.Append append) {
     List<EntryBatch> small =
         append.batches().stream()
@@ -40,7 +43,9 @@ record Admission(ReplicaConfig config, RaftCore core, ReplicaStore store, Snapsh
             append.boot());
   }
 
-  /** Why no proposal is taken while entries of this size wait for the state machine. */
+  /**
+   * Returns the reason to reject proposals, given the size of the apply backlog, or {@code null} to pass them to the core.
+   */
   @Nullable Refusal refusal(long backlogBytes) {
     if (!core.isLeader()) {
       return null;

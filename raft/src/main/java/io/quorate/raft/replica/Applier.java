@@ -43,13 +43,17 @@ final class Applier {
 
   private final StateMachine machine;
 
-  /** The same machine if it is durable. */
+  /**
+   * The state machine if it is durable; otherwise null.
+   */
   private final @Nullable DurableStore durable;
 
   /** The results that wait for the durable machine's commit. Used on its executor only. */
   private final List<Runnable> uncommitted = new ArrayList<>();
 
-  /** Grows whenever the state machine's thread completes something. */
+  /**
+   * A counter of completed work on the state machine's thread, used to detect stalls.
+   */
   private final AtomicLong progress = new AtomicLong();
 
   private final AtomicInteger queuedReads = new AtomicInteger();
@@ -64,10 +68,10 @@ final class Applier {
   private final Runnable pump;
 
   /** Called on the loop. */
-  private final Consumer<Throwable> broken;
+  private final Consumer<Throwable> onFailure;
 
   private final AtomicLong outstandingBytes = new AtomicLong();
-  private final AtomicBoolean wanted = new AtomicBoolean();
+  private final AtomicBoolean isPumpRequested = new AtomicBoolean();
 
   /** The index of the latest snapshot to restore. */
   private final AtomicLong restoreIndex = new AtomicLong();
@@ -89,27 +93,31 @@ final class Applier {
   private final List<ReadTask<?>> held = new ArrayList<>();
 
   Applier(
-      StateMachine machine, Lanes lanes, long bytesMax, Runnable pump, Consumer<Throwable> broken) {
+      StateMachine machine, Lanes lanes, long bytesMax, Runnable pump, Consumer<Throwable> onFailure) {
     this.machine = machine;
     durable = machine instanceof DurableStore store ? store : null;
     this.lanes = lanes;
     snapshotWriter = lanes.slow();
     this.bytesMax = bytesMax;
     this.pump = pump;
-    this.broken = broken;
+    this.onFailure = onFailure;
   }
 
-  /** Whether there is room for more entries; if not, {@code pump} is called once there is. */
+  /**
+   * Returns whether the apply queue has capacity for more entries. If not, {@code pump} is called once it has.
+   */
   boolean hasRoom() {
     if (outstandingBytes.get() < bytesMax) {
       return true;
     }
-    wanted.set(true);
+    isPumpRequested.set(true);
     // Entries may have been finished between the two checks, before the flag was set: check again.
-    return outstandingBytes.get() < bytesMax && wanted.compareAndSet(true, false);
+    return outstandingBytes.get() < bytesMax && isPumpRequested.compareAndSet(true, false);
   }
 
-  /** The last entry that was applied. Any thread. */
+  /**
+   * Returns the index of the last applied entry. Thread-safe.
+   */
   long appliedIndex() {
     return appliedIndex;
   }
@@ -165,12 +173,12 @@ final class Applier {
                     failed
                         ? "the state machine failed while the command was applied"
                         : "this node restored a snapshot that covers the command";
-                works.forEach(work -> giveUp(work, what));
+                works.forEach(work -> failAsUnknown(work, what));
               } else {
                 appliedIndex = works.getLast().batch.lastIndex();
               }
               outstandingBytes.addAndGet(-bytes);
-              if (wanted.get() && wanted.compareAndSet(true, false)) {
+              if (isPumpRequested.get() && isPumpRequested.compareAndSet(true, false)) {
                 lanes.loop().execute(pump);
               }
             });
@@ -211,7 +219,7 @@ final class Applier {
   }
 
   /** Fails the proposals of a batch that is not applied here: their outcome is unknown. */
-  static void giveUp(Work work, String what) {
+  static void failAsUnknown(Work work, String what) {
     if (work.waiting != null) {
       RaftException why = new RaftException.Unknown(what, null);
       work.waiting.forEach(proposal -> proposal.result().completeExceptionally(why));
@@ -311,8 +319,7 @@ final class Applier {
   }
 
   /**
-   * The log is compacted next, so a durable machine must not be able to lose these entries any
-   * more.
+   * Syncs a durable state machine and then runs {@code next}. The sync must precede log compaction: otherwise a crash could lose applied entries that can no longer be replayed from the log.
    */
   private void afterSync(Consumer<Boolean> done, Runnable next) {
     Body task =
@@ -342,8 +349,8 @@ final class Applier {
       // The snapshots before are unchanged, and the next one is attempted as usual.
       LOG.warn("raft.snapshot.failed index={} cause={}", mark.index(), e.toString(), e);
     }
-    boolean told = saved;
-    lanes.loop().execute(() -> done.accept(told));
+    boolean succeeded = saved;
+    lanes.loop().execute(() -> done.accept(succeeded));
   }
 
   /**
@@ -360,7 +367,7 @@ final class Applier {
       failed = true;
       refuse(held);
       held.clear();
-      lanes.loop().execute(() -> broken.accept(e));
+      lanes.loop().execute(() -> onFailure.accept(e));
     }
   }
 

@@ -11,53 +11,65 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A membership change that a caller waits for, from the entry that begins it on. */
+/**
+ * Tracks a membership change from its first configuration entry until the caller's future is completed.
+ */
 final class AwaitedChange {
-  /** How long new voters may take to appear before the caller gets the membership without them. */
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
+  /**
+   * How long to wait for new voters to catch up before completing the future with a membership in which they are not voters yet.
+   */
+  private static final long PROMOTION_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private final List<MembershipChange> wanted;
+  private final List<MembershipChange> requested;
   private final CompletableFuture<Membership> result;
   private final long term;
   private final long index;
 
-  /** Whether the entry that begins it is committed. */
-  private boolean isAgreed;
+  /**
+   * Whether the first configuration entry of the change is committed.
+   */
+  private boolean isCommitted;
 
-  /** The latest committed membership since then, if it is not all that was wanted. */
-  private @Nullable Membership partly;
+  /**
+   * The latest committed membership, while it reflects only part of the requested change.
+   */
+  private @Nullable Membership partial;
 
-  private long partlySince;
+  private long partialSince;
 
   AwaitedChange(
-      List<MembershipChange> wanted, CompletableFuture<Membership> result, EntryBatch begin) {
-    this.wanted = wanted;
+      List<MembershipChange> requested, CompletableFuture<Membership> result, EntryBatch begin) {
+    this.requested = requested;
     this.result = result;
     this.term = begin.term();
     this.index = begin.firstIndex();
   }
 
-  /** A batch is committed; returns whether the caller has its answer. */
-  boolean agreed(EntryBatch batch, long nowNanos) {
-    if (!isAgreed) {
+  /**
+   * Handles a committed batch; returns whether the future is now complete.
+   */
+  boolean committed(EntryBatch batch, long nowNanos) {
+    if (!isCommitted) {
       if (batch.firstIndex() == index && batch.term() == term) {
-        isAgreed = true;
+        isCommitted = true;
       } else if (batch.term() > term) {
         fail(new RaftException.Superseded(index));
         return true;
       }
     }
-    return isAgreed
+    return isCommitted
         && batch.payload() instanceof Payload.Configuration(Membership members)
-        && now(members, nowNanos);
+        && completeIfDone(members, nowNanos);
   }
 
-  /** A snapshot has replaced committed entries; returns whether the caller has its answer. */
+  /**
+   * Handles an installed snapshot; returns whether the future is now complete.
+   */
   boolean restored(SnapshotMark mark, long nowNanos) {
-    if (now(mark.membership(), nowNanos)) {
+    if (completeIfDone(mark.membership(), nowNanos)) {
       return true;
     }
-    if (!isAgreed && index <= mark.index()) {
+    if (!isCommitted && index <= mark.index()) {
       fail(
           new RaftException.Unknown(
               "this node fell behind and restored a snapshot up to entry " + mark.index(), null));
@@ -66,17 +78,17 @@ final class AwaitedChange {
     return false;
   }
 
-  private boolean now(Membership members, long nowNanos) {
+  private boolean completeIfDone(Membership members, long nowNanos) {
     if (members.isJoint()) {
       return false;
     }
-    if (wanted.stream().allMatch(each -> isDone(each, members))) {
+    if (requested.stream().allMatch(each -> isDone(each, members))) {
       result.complete(members);
       return true;
     }
-    if (isAgreed) {
-      partlySince = partly == null ? nowNanos : partlySince;
-      partly = members;
+    if (isCommitted) {
+      partialSince = partial == null ? nowNanos : partialSince;
+      partial = members;
     }
     return false;
   }
@@ -91,10 +103,12 @@ final class AwaitedChange {
     };
   }
 
-  /** Answers with what there is, if new voters do not appear; returns whether it did. */
-  boolean isOverdue(long nowNanos) {
-    Membership known = partly;
-    if (known == null || nowNanos - partlySince <= PATIENCE_NANOS) {
+  /**
+   * Completes the future with the partial membership if the wait for new voters has timed out; returns whether it did.
+   */
+  boolean completeIfOverdue(long nowNanos) {
+    Membership known = partial;
+    if (known == null || nowNanos - partialSince <= PROMOTION_TIMEOUT_NANOS) {
       return false;
     }
     result.complete(known);

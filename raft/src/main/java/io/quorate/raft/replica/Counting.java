@@ -7,7 +7,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.function.LongConsumer;
 
-/** Streams that report how many bytes pass. */
+/**
+ * Stream wrappers that report the number of bytes read or written.
+ */
 final class Counting {
   private Counting() {}
 

@@ -9,13 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads committed entries for the state machine, as far as it has room for them. Used on the loop.
+ * Loads committed entries and passes them to the state machine, subject to backpressure from the {@link Applier}. Confined to the event loop.
  */
 final class EntryFeed {
   private final Replica replica;
   private final RaftCore core;
   private final ReplicaEffects effects;
-  private final Applier applying;
+  private final Applier applier;
   private final long bytesMax;
 
   /** The last entry to be applied, and the last that was passed to the state machine. */
@@ -30,11 +30,11 @@ final class EntryFeed {
   private @Nullable DurableStore unconfirmed;
 
   EntryFeed(
-      Replica replica, RaftCore core, ReplicaEffects effects, Applier applying, long bytesMax) {
+      Replica replica, RaftCore core, ReplicaEffects effects, Applier applier, long bytesMax) {
     this.replica = replica;
     this.core = core;
     this.effects = effects;
-    this.applying = applying;
+    this.applier = applier;
     this.bytesMax = bytesMax;
   }
 
@@ -60,14 +60,12 @@ final class EntryFeed {
   /** Continues after the entries of a durable machine, even if the log has lost them. */
   void resume(DurableStore store) {
     handedIndex = store.openedIndex();
-    applying.resumeAt(handedIndex);
+    applier.resumeAt(handedIndex);
     unconfirmed = store;
   }
 
   /**
-   * Lets the core know that a durable machine's entries are committed. A new leader could otherwise
-   * deadlock: it may need a follower to commit anything, and that follower a snapshot of committed
-   * state.
+   * Advances the core's commit index to the last entry in a durable state machine. A new leader could otherwise deadlock: it may need a follower in order to commit anything, while that follower needs a snapshot, which can only be taken of committed state.
    */
   void confirm(long stamp, long now) {
     if (unconfirmed != null && unconfirmed.mayBelongTo(stamp)) {
@@ -80,8 +78,9 @@ final class EntryFeed {
     if (unconfirmed == null) {
       return;
     }
-    // The store has only committed entries, so every leader has them, and no later term precedes
-    // them.
+    // A durable state machine holds only committed entries. By Leader Completeness (paper §5.4),
+    // every leader's log contains its last entry, and no preceding entry has a higher term. A
+    // mismatch means that the store belongs to a different history.
     long term = core.termAt(Math.min(index, handedIndex));
     boolean fits =
         index >= handedIndex
@@ -102,15 +101,17 @@ final class EntryFeed {
     while (!loading
         && replica.stopped() == null
         && handedIndex < wantedIndex
-        && applying.hasRoom()) {
+        && applier.hasRoom()) {
       long first = handedIndex + 1;
       long last = core.lastWithin(first, wantedIndex, bytesMax);
       loading = true;
-      effects.load(first, last, batches -> loaded(first, batches), gone -> notLoaded(first, gone));
+      effects.load(first, last, batches -> loaded(first, batches), failure -> notLoaded(first, failure));
     }
   }
 
-  /** Entries could not be read. That is expected if a snapshot has replaced them meanwhile. */
+  /**
+   * Handles a failed read of entries, which is fatal unless a snapshot has replaced them in the meantime.
+   */
   private void notLoaded(long first, IOException why) {
     loading = false;
     if (handedIndex == first - 1) {
@@ -134,7 +135,7 @@ final class EntryFeed {
         }
         handedIndex = batch.lastIndex();
       }
-      replica.hand(batches);
+      replica.submitForApply(batches);
     }
     pump();
   }

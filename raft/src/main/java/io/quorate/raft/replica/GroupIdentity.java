@@ -18,9 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Agrees on a random identity for the group, and keeps nodes with another one away from the core.
- * Log matching (§5.3 of the paper) compares only terms and indexes, which two unrelated groups can
- * share. Used on the loop.
+ * Establishes a random identity for the group, like a cluster id, and rejects messages from nodes with a different one. The consistency check (paper §5.3) compares only terms and indexes, which two unrelated groups can share, so their logs could otherwise be mixed undetected. Each message carries its sender's identity as a {@linkplain IdentityStamp stamp}. Confined to the event loop.
  *
  * <p>The first leader creates the identity, and followers take it from their leader. It becomes
  * final when an entry that was sent with it is committed: every later leader has that entry (§5.4),
@@ -28,8 +26,7 @@ import org.slf4j.LoggerFactory;
  * upgrade, waits for the stamps of all members, and reuses a final identity that it finds among
  * them. Two nodes of one group therefore never have different final identities.
  *
- * <p>A directory of an earlier release has entries but no identity. Only a group that has had such
- * a member accepts it.
+ * <p>A node upgraded from an older release has entries but no identity. A group that has had such a member is flagged {@link IdentityStamp#MIXED}, and only such a group accepts one.
  */
 final class GroupIdentity {
   private static final Logger LOG = LoggerFactory.getLogger(GroupIdentity.class);
@@ -91,8 +88,7 @@ final class GroupIdentity {
   }
 
   /**
-   * A snapshot is stored before the core sees its message, so its sender is checked first. Any
-   * thread.
+   * Returns whether a snapshot from the node may be stored. This needs its own check because a snapshot is stored before its message reaches the core. Thread-safe.
    */
   boolean acceptsSnapshotFrom(long node) {
     return snapshotSenders.contains(node);
@@ -121,7 +117,9 @@ final class GroupIdentity {
     return false;
   }
 
-  /** Returns whether the core may see a message, and learns from its stamp. */
+  /**
+   * Returns whether a message may be passed to the core, and updates this node's identity from the sender's stamp.
+   */
   boolean admits(long from, long theirs, Message message) {
     if (!admits(from, theirs)) {
       return false;
@@ -155,8 +153,8 @@ final class GroupIdentity {
     } else if (message instanceof Message.HeartbeatAck && message.term() == ledTerm) {
       followers.put(from, theirs);
     }
-    // After a crash, the leader's entries must not be found beside an identity that it has
-    // replaced.
+    // Reject entries until the new identity has replaced the old one on disk. Otherwise a crash
+    // could leave this leader's entries stored under the old identity.
     if (isReplaced(stored) || isReplaced(storing)) {
       snapshotSenders.clear();
       return !(message instanceof Message.Append);
@@ -175,7 +173,7 @@ final class GroupIdentity {
     if (ledTerm != core.term()) {
       ledTerm = core.term();
       followers.clear();
-      // A leader whose only entry is its own first one knows that nothing was ever committed.
+      // If the leader's log holds only its own no-op entry, nothing has ever been committed.
       if (!IdentityStamp.isPresent(stamp) && core.status().lastIndex() == 1) {
         set(candidate);
       }

@@ -8,20 +8,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches whether the state machine keeps up. An empty task is queued behind its work from time to
- * time, so a block shows whatever causes it: a command, a read, a listener or a continuation. Used
- * on the loop.
+ * A watchdog that detects a lagging or blocked state machine. It periodically queues an empty probe task on the state machine's executor, so it detects blocking from any cause: a command, a read, a listener or a continuation. Confined to the event loop.
  */
 final class MachineWatch {
   private static final Logger LOG = LoggerFactory.getLogger(MachineWatch.class);
 
   /**
-   * Followers count as behind after one timeout, so a common delay shows on them well before this.
+   * The lag, in election timeouts, at which a leader transfers leadership. Followers report lag after one timeout, so a delay that affects all nodes rules them out as successors well before this.
    */
   private static final int STUCK_TIMEOUTS = 5;
 
-  /** After this many election timeouts without a handover, the limit returns to its first value. */
-  private static final int CALM_TIMEOUTS = 3_600;
+  /**
+   * The number of election timeouts without a leadership transfer after which the lag threshold is reset.
+   */
+  private static final int RESET_TIMEOUTS = 3_600;
 
   private final ReplicaConfig config;
   private final RaftCore core;
@@ -30,8 +30,7 @@ final class MachineWatch {
   private final long electionNanos;
 
   /**
-   * Advances with the ticks only, so that a pause of the whole process is not blamed on the
-   * machine.
+   * A clock that advances by a bounded amount per tick, so that a pause of the whole process does not count as state machine lag.
    */
   private long clock;
 
@@ -83,7 +82,8 @@ final class MachineWatch {
       progress = applier.progress();
       progressedAt = clock;
     }
-    // A node stays behind until a probe is answered in time, not just between two late ones.
+    // A lagging node recovers only when a probe completes in time, so that its status does not
+    // flap between slow probes.
     boolean wasLate = isAwaited ? isBehind : clock - probedAt > electionNanos;
     if (!isAwaited && clock - probedAt >= electionNanos / 2) {
       probe(wantedIndex);
@@ -94,14 +94,13 @@ final class MachineWatch {
   }
 
   /**
-   * The limit doubles with each handover, or else work that blocks only leaders would rotate them
-   * forever.
+   * Returns whether this leader should transfer leadership because of its lag. The threshold doubles with each transfer; otherwise work that blocks only leaders would rotate leadership forever.
    */
   private boolean isStuck(long lag) {
     if (wasStuckLeader && !core.isLeader()) {
       handovers = Math.min(handovers + 1, 6);
       handedOverAt = clock;
-    } else if ((clock - handedOverAt) / CALM_TIMEOUTS > electionNanos) {
+    } else if ((clock - handedOverAt) / RESET_TIMEOUTS > electionNanos) {
       handovers = 0;
     }
     wasStuckLeader = core.isLeader() && lag / (STUCK_TIMEOUTS << handovers) > electionNanos;
@@ -125,7 +124,9 @@ final class MachineWatch {
     isReported = isStalled;
   }
 
-  /** Any thread. */
+  /**
+   * Returns whether the state machine is restoring or lagging. Thread-safe.
+   */
   boolean isBehind() {
     return isBehind;
   }

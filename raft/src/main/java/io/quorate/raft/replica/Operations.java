@@ -21,21 +21,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class Operations {
   /**
-   * A transfer that a caller waits for.
-   *
-   * @param refused tells why it was given up
+   * A pending leadership transfer.
+   * @param refused receives the reason if the transfer fails
    */
   private record Transfer(CompletableFuture<Void> result, Consumer<Refusal> refused) {}
 
-  /** For the current step only. */
+  /**
+   * The callbacks of the request in the current step; cleared when the step ends.
+   */
   private @Nullable Consumer<EntryBatch> onAppend;
 
   private @Nullable Consumer<Refusal> onRefused;
 
-  /** More than one, if others are made while new voters are waited for. */
+  /**
+   * The pending membership changes. Further changes can start while one waits for its new voters to catch up.
+   */
   private final List<AwaitedChange> changes = new ArrayList<>();
 
-  /** More than one, if it was asked for again: they end together. */
+  /**
+   * The pending transfer requests, which all complete together.
+   */
   private final List<Transfer> transfers = new ArrayList<>();
 
   void proposing(Consumer<EntryBatch> appended, Consumer<Refusal> refused) {
@@ -52,11 +57,11 @@ final class Operations {
   }
 
   void transferring(CompletableFuture<Void> result, Consumer<Refusal> refused) {
-    Transfer asked = new Transfer(result, refused);
-    transfers.add(asked);
+    Transfer transfer = new Transfer(result, refused);
+    transfers.add(transfer);
     onRefused =
         why -> {
-          transfers.remove(asked);
+          transfers.remove(transfer);
           refused.accept(why);
         };
   }
@@ -66,18 +71,18 @@ final class Operations {
    * itself.
    */
   void appended(EntryBatch batch) {
-    Consumer<EntryBatch> told = onAppend;
+    Consumer<EntryBatch> callback = onAppend;
     onAppend = null;
-    if (told != null) {
-      told.accept(batch);
+    if (callback != null) {
+      callback.accept(batch);
     }
   }
 
   void refused(Refusal why) {
-    Consumer<Refusal> told = onRefused;
+    Consumer<Refusal> callback = onRefused;
     onRefused = null;
-    if (told != null) {
-      told.accept(why);
+    if (callback != null) {
+      callback.accept(why);
     } else {
       transfersRefused(why);
     }
@@ -99,29 +104,35 @@ final class Operations {
       return;
     }
     if (now.role() == Role.LEADER) {
-      transfersRefused(Refusal.TRANSFER_TIMED_OUT); // The other one did not win.
+      transfersRefused(Refusal.TRANSFER_TIMED_OUT); // This node was re-elected.
     } else if (now.leader() != 0 && now.leader() != self) {
       transfers.forEach(each -> each.result.complete(null));
       transfers.clear();
     }
   }
 
-  /** A batch is committed. */
-  void agreed(EntryBatch batch, long nowNanos) {
+  /**
+   * Passes a committed batch to the pending membership changes.
+   */
+  void committed(EntryBatch batch, long nowNanos) {
     if (!changes.isEmpty()) {
-      changes.removeIf(each -> each.agreed(batch, nowNanos));
+      changes.removeIf(each -> each.committed(batch, nowNanos));
     }
   }
 
-  /** A snapshot has replaced committed entries. */
+  /**
+   * Passes an installed snapshot to the pending membership changes.
+   */
   void restored(SnapshotMark mark, long nowNanos) {
     changes.removeIf(each -> each.restored(mark, nowNanos));
   }
 
-  /** Answers changes whose new voters do not appear. */
+  /**
+   * Completes the membership changes whose new voters have not caught up in time.
+   */
   void tick(long nowNanos) {
     if (!changes.isEmpty()) {
-      changes.removeIf(each -> each.isOverdue(nowNanos));
+      changes.removeIf(each -> each.completeIfOverdue(nowNanos));
     }
   }
 

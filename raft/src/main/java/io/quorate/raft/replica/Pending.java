@@ -26,18 +26,17 @@ final class Pending {
   }
 
   /**
-   * A batch is committed: returns the proposals that wait for it, and fails those that can no
-   * longer be committed.
+   * Removes and returns the proposals of a committed batch, and fails those that can no longer be committed.
    */
-  @Nullable List<Proposal> take(EntryBatch agreed) {
+  @Nullable List<Proposal> take(EntryBatch committed) {
     for (Batch first = batches.peek(); first != null; first = batches.peek()) {
       boolean earlier =
-          first.term < agreed.term()
-              || (first.term == agreed.term() && first.firstIndex < agreed.firstIndex());
+          first.term < committed.term()
+              || (first.term == committed.term() && first.firstIndex < committed.firstIndex());
       if (earlier) {
         long index = first.firstIndex;
         fail(batches.remove(), proposal -> new RaftException.Superseded(index));
-      } else if (first.term == agreed.term() && first.firstIndex == agreed.firstIndex()) {
+      } else if (first.term == committed.term() && first.firstIndex == committed.firstIndex()) {
         return batches.remove().proposals;
       } else {
         return null;
@@ -47,8 +46,7 @@ final class Pending {
   }
 
   /**
-   * A snapshot has replaced committed entries: the results of their commands are unknown on this
-   * node.
+   * Fails the proposals that an installed snapshot may cover, because this node cannot determine their outcome.
    */
   void skip(SnapshotMark mark) {
     while (!batches.isEmpty() && batches.peek().term <= mark.term()) {

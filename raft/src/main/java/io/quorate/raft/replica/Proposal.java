@@ -20,7 +20,9 @@ public record Proposal(ByteBuffer command, CompletableFuture<byte[]> result) {
     requireNonNull(result, "result");
   }
 
-  /** Divides proposals into batches of at most so many bytes; one that is larger stays alone. */
+  /**
+   * Splits proposals into batches of at most {@code bytesMax}. A larger proposal forms its own batch.
+   */
   static List<List<Proposal>> batches(List<Proposal> proposals, long bytesMax) {
     List<List<Proposal>> batches = new ArrayList<>(1);
     int from = 0;

@@ -18,9 +18,9 @@ import java.util.function.IntSupplier;
  * once the state machine has applied the entries up to the confirmed index.
  */
 final class ReadQueue {
-  private record Asked(long atNanos, List<ReadTask<?>> tasks) {}
+  private record Unconfirmed(long atNanos, List<ReadTask<?>> tasks) {}
 
-  private record Ready(long index, long askedNanos, List<ReadTask<?>> tasks) {}
+  private record Ready(long index, long requestedNanos, List<ReadTask<?>> tasks) {}
 
   private final int max;
 
@@ -28,7 +28,7 @@ final class ReadQueue {
   private final IntSupplier queued;
 
   private final List<ReadTask<?>> gathered = new ArrayList<>();
-  private final Map<Long, Asked> asked = new HashMap<>();
+  private final Map<Long, Unconfirmed> unconfirmed = new HashMap<>();
   private final Deque<Ready> ready = new ArrayDeque<>();
   private long lastRead;
   private int waiting;
@@ -60,24 +60,24 @@ final class ReadQueue {
   /**
    * Returns the number under which the core is to confirm all gathered reads; 0 if there are none.
    */
-  long ask(long nowNanos) {
+  long closeBatch(long nowNanos) {
     if (gathered.isEmpty()) {
       return 0;
     }
-    asked.put(++lastRead, new Asked(nowNanos, List.copyOf(gathered)));
+    unconfirmed.put(++lastRead, new Unconfirmed(nowNanos, List.copyOf(gathered)));
     gathered.clear();
     return lastRead;
   }
 
   void confirmed(long read, long index) {
-    Asked of = asked.remove(read);
+    Unconfirmed of = unconfirmed.remove(read);
     if (of != null) {
       ready.add(new Ready(index, of.atNanos, of.tasks));
     }
   }
 
   void refused(long read, RaftException why) {
-    Asked of = asked.remove(read);
+    Unconfirmed of = unconfirmed.remove(read);
     if (of != null) {
       waiting -= of.tasks.size();
       of.tasks.forEach(task -> task.result().completeExceptionally(why));
@@ -95,8 +95,8 @@ final class ReadQueue {
       }
       due.addAll(first.tasks);
       waiting -= first.tasks.size();
-      if (!everFresh || first.askedNanos - freshAsOfNanos > 0) {
-        freshAsOfNanos = first.askedNanos;
+      if (!everFresh || first.requestedNanos - freshAsOfNanos > 0) {
+        freshAsOfNanos = first.requestedNanos;
         everFresh = true;
       }
     }
@@ -110,10 +110,10 @@ final class ReadQueue {
 
   void failAll(RaftException why) {
     List<ReadTask<?>> all = new ArrayList<>(gathered);
-    asked.values().forEach(each -> all.addAll(each.tasks));
+    unconfirmed.values().forEach(each -> all.addAll(each.tasks));
     ready.forEach(each -> all.addAll(each.tasks));
     gathered.clear();
-    asked.clear();
+    unconfirmed.clear();
     ready.clear();
     waiting = 0;
     all.forEach(task -> task.result().completeExceptionally(why));

@@ -6,17 +6,20 @@ import io.quorate.raft.core.Status;
 import java.time.Duration;
 
 /**
- * Notices that this node was removed from its group. No message says so: the leader just stops
- * sending. A node that hears no leader therefore asks the others for a read index. A leader answers
- * that after a round of heartbeats to all members, so answers without heartbeats mean that this
- * node is none. The finding only refuses callers, and ends with the next message of a leader.
+ * Detects that this node was removed from its group. Raft has no removal notification: the leader simply stops sending to the node.
+ * 
+ * <p>A node without leader contact therefore probes the other members with a ReadIndex request. A leader sends heartbeats to all members, so repeated responses without any heartbeat imply that this node is no longer one. A false positive does not affect safety: it only fails client calls, and the next heartbeat or append clears it.
  */
 final class RemovalWatch {
-  /** The number of no real request. */
+  /**
+   * The request id that is reserved for probes.
+   */
   private static final long PROBE = 0;
 
-  /** More than one, because a heartbeat can be lost or overtaken. */
-  private static final int ANSWERS = 3;
+  /**
+   * The number of probe responses that imply removal. More than one, because a heartbeat can be lost or reordered.
+   */
+  private static final int RESPONSES_MIN = 3;
 
   private static final int PROBES_PER_TIMEOUT = 5;
 
@@ -24,7 +27,7 @@ final class RemovalWatch {
 
   private final long electionNanos;
   private long probeNanos;
-  private int answers;
+  private int responses;
 
   RemovalWatch(RaftCore core, Duration electionTimeout, long nowNanos) {
     this.core = core;
@@ -34,26 +37,28 @@ final class RemovalWatch {
   }
 
   boolean isRemoved() {
-    return answers >= ANSWERS && !core.isLeader();
+    return responses >= RESPONSES_MIN && !core.isLeader();
   }
 
   void received(Message message, long nowNanos) {
     if (message instanceof Message.ReadIndexReply reply && reply.request() == PROBE) {
-      answers++;
+      responses++;
     } else if (message instanceof Message.Heartbeat || message instanceof Message.Append) {
-      isMember(nowNanos);
+      confirmMembership(nowNanos);
     }
   }
 
-  private void isMember(long nowNanos) {
-    answers = 0;
+  private void confirmMembership(long nowNanos) {
+    responses = 0;
     probeNanos = nowNanos + electionNanos;
   }
 
-  /** Time has passed; returns whether to ask the others now. */
+  /**
+   * Advances the probe timer; returns whether to send a probe now.
+   */
   boolean isProbeDue(long nowNanos) {
     if (core.isLeader()) {
-      isMember(nowNanos);
+      confirmMembership(nowNanos);
     }
     if (isRemoved() || nowNanos - probeNanos < 0) {
       return false;
@@ -61,10 +66,10 @@ final class RemovalWatch {
     probeNanos = nowNanos + electionNanos / PROBES_PER_TIMEOUT;
     Status status = core.status();
     if (status.lastIndex() == 0) {
-      return false; // It waits to be added.
+      return false; // A new node that has not been added yet.
     }
     if (!status.membership().members().contains(status.self())) {
-      answers++; // Its own log says so.
+      responses++; // The local log shows the removal, which counts as a response.
       return false;
     }
     return true;

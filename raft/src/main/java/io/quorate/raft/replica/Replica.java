@@ -62,7 +62,7 @@ public final class Replica {
   private final Consumer<RoleChange> roles;
   private final RaftCore core;
   private final ReplicaEffects effects;
-  private final Applier applying;
+  private final Applier applier;
   private final Pending pending = new Pending();
   private final ReadQueue reads;
   private final Admission admission;
@@ -87,7 +87,9 @@ public final class Replica {
   private boolean wasRemoved;
   private @Nullable Throwable stopped;
 
-  /** The last one that was told. */
+  /**
+   * The last role change that was reported.
+   */
   private @Nullable RoleChange role;
 
   private @Nullable Tracer tracer;
@@ -121,22 +123,22 @@ public final class Replica {
     this.onStop = requireNonNull(onStop, "onStop");
     core = new RaftCore(config.core(), restored, random, ticker.nanos());
     effects = new ReplicaEffects(this, config.group(), core, store, vault, transport, lanes);
-    applying =
+    applier =
         new Applier(
             DurableStore.open(machine, config.group(), restored, vault),
             lanes,
             config.applyBytesMax(),
             this::pump,
             this::stop);
-    snapshots = new Snapshots(this, core, applying, store, vault, config, ticker);
+    snapshots = new Snapshots(this, core, applier, store, vault, config, ticker);
     admission = new Admission(config, core, store, vault);
-    reads = new ReadQueue(config.core().readsMax(), applying::queuedReads);
+    reads = new ReadQueue(config.core().readsMax(), applier::queuedReads);
     removal = new RemovalWatch(core, config.core().electionTimeout(), ticker.nanos());
-    feed = new EntryFeed(this, core, effects, applying, config.applyBytesMax());
+    feed = new EntryFeed(this, core, effects, applier, config.applyBytesMax());
     identity = new GroupIdentity(config, core, vault, lanes, random.nextLong(), this::identified);
-    watch = new MachineWatch(config, core, applying, lanes.apply(), ticker.nanos());
+    watch = new MachineWatch(config, core, applier, lanes.apply(), ticker.nanos());
     SnapshotMark covered = restored.snapshot();
-    DurableStore durable = applying.durable();
+    DurableStore durable = applier.durable();
     feed.skipTo(covered.index());
     if (durable != null && durable.openedIndex() >= covered.index()) {
       feed.resume(durable);
@@ -147,7 +149,7 @@ public final class Replica {
   }
 
   private void identified(long stamp) {
-    DurableStore durable = applying.durable();
+    DurableStore durable = applier.durable();
     try {
       if (durable != null) {
         durable.bindTo(stamp);
@@ -174,7 +176,9 @@ public final class Replica {
     receive(from, message, IdentityStamp.ABSENT);
   }
 
-  /** Handles a message with its sender's stamp, and ignores it if that names another group. */
+  /**
+   * Handles a message, unless its {@link IdentityStamp} belongs to another group.
+   */
   public void receive(long from, Message message, long stamp) {
     if (!identity.admits(from, stamp, message)) {
       return;
@@ -247,8 +251,8 @@ public final class Replica {
 
   /** Proposes commands, in as few batches as the message size limit allows. */
   public void propose(List<Proposal> proposals) {
-    if (isOut()) {
-      proposals.forEach(proposal -> proposal.result().completeExceptionally(whyOut()));
+    if (isInactive()) {
+      proposals.forEach(proposal -> proposal.result().completeExceptionally(rejection()));
       return;
     }
     Refusal local = admission.refusal(feed.backlogBytes());
@@ -271,15 +275,17 @@ public final class Replica {
         batch -> pending.add(batch, List.copyOf(proposals)), why -> refuse(proposals, why));
     step(new Input.Propose(CommandList.pack(commands)));
     if (stopped != null) {
-      tellOfStop(proposals.stream().map(Proposal::result).toList());
+      failIfStopped(proposals.stream().map(Proposal::result).toList());
     }
   }
 
-  /** Fails the calls of a step that has stopped this node: the core may not have answered them. */
-  private void tellOfStop(List<? extends CompletableFuture<?>> asked) {
+  /**
+   * Fails the calls of a step that stopped this node, which the core may have left pending.
+   */
+  private void failIfStopped(List<? extends CompletableFuture<?>> calls) {
     if (stopped != null) {
       RaftException why = new RaftException.Unknown("this node stopped: " + stopped, stopped);
-      asked.forEach(each -> each.completeExceptionally(why));
+      calls.forEach(each -> each.completeExceptionally(why));
     }
   }
 
@@ -294,8 +300,8 @@ public final class Replica {
    */
   public void changeMembership(
       List<MembershipChange> changes, CompletableFuture<Membership> result) {
-    if (isOut()) {
-      result.completeExceptionally(whyOut());
+    if (isInactive()) {
+      result.completeExceptionally(rejection());
       return;
     }
     operations.changing(
@@ -303,7 +309,7 @@ public final class Replica {
         result,
         why -> result.completeExceptionally(new RaftException.Refused(why, core.leader())));
     step(new Input.ChangeMembership(changes));
-    tellOfStop(List.of(result));
+    failIfStopped(List.of(result));
   }
 
   /**
@@ -311,20 +317,20 @@ public final class Replica {
    * log.
    */
   public void transfer(long to, CompletableFuture<Void> result) {
-    if (isOut()) {
-      result.completeExceptionally(whyOut());
+    if (isInactive()) {
+      result.completeExceptionally(rejection());
       return;
     }
     operations.transferring(
         result, why -> result.completeExceptionally(new RaftException.Refused(why, core.leader())));
     step(new Input.Transfer(to));
-    tellOfStop(List.of(result));
+    failIfStopped(List.of(result));
   }
 
   /** Performs a linearizable read of the state machine. */
   public void read(ReadTask<?> task) {
-    if (isOut()) {
-      task.result().completeExceptionally(whyOut());
+    if (isInactive()) {
+      task.result().completeExceptionally(rejection());
       return;
     }
     reads.gather(task, core.leader());
@@ -336,7 +342,7 @@ public final class Replica {
    */
   public void staleRead(Duration maxAge, ReadTask<?> task) {
     if (stopped == null && !reads.isFull() && reads.isFresh(maxAge, ticker.nanos())) {
-      applying.read(List.of(task));
+      applier.read(List.of(task));
     } else {
       read(task);
     }
@@ -344,7 +350,7 @@ public final class Replica {
 
   /** Ends a turn: sends its messages, and starts an fsync if anything was written. */
   public void endTurn() {
-    long read = reads.ask(ticker.nanos());
+    long read = reads.closeBatch(ticker.nanos());
     if (read != 0) {
       step(new Input.Read(read));
     }
@@ -382,7 +388,7 @@ public final class Replica {
    * reads of old entries.
    */
   public void writeSnapshotsOn(Executor writer) {
-    applying.writeSnapshotsOn(writer);
+    applier.writeSnapshotsOn(writer);
   }
 
   /**
@@ -390,7 +396,7 @@ public final class Replica {
    * called from any thread.
    */
   public void abandonStateMachine() {
-    applying.abandon();
+    applier.abandon();
   }
 
   /**
@@ -409,7 +415,7 @@ public final class Replica {
   public Status status() {
     return core.status(
         Math.min(feed.handedIndex(), feed.wantedIndex()),
-        Math.min(applying.appliedIndex(), feed.wantedIndex()));
+        Math.min(applier.appliedIndex(), feed.wantedIndex()));
   }
 
   /** Returns the condition of the state machine, and the group's identity. */
@@ -459,21 +465,22 @@ public final class Replica {
       return;
     }
     stopped = why;
-    RaftException told = whyOut();
+    RaftException failure = rejection();
     pending.failAll(proposal -> new RaftException.Unknown("this node stopped: " + why, why));
-    reads.failAll(told);
-    operations.failAll(told);
-    if (role != null && role.role() != Role.FOLLOWER) { // Leases and locks may depend on it.
+    reads.failAll(failure);
+    operations.failAll(failure);
+    // Report the step-down, because the application may hold leases or locks as leader.
+    if (role != null && role.role() != Role.FOLLOWER) {
       roleChanged(new RoleChange(Role.FOLLOWER, role.term(), 0));
     }
     onStop.accept(why);
   }
 
-  private boolean isOut() {
+  private boolean isInactive() {
     return stopped != null || removal.isRemoved();
   }
 
-  private RaftException whyOut() {
+  private RaftException rejection() {
     return stopped == null
         ? RaftException.Refused.removed()
         : new RaftException.Stopped(String.valueOf(stopped), stopped);
@@ -539,7 +546,9 @@ public final class Replica {
     reads.refused(read, new RaftException.Refused(why, core.leader()));
   }
 
-  /** Entries may be applied: at a leader, whose callers wait, at once; else after the fsync. */
+  /**
+   * Applies entries immediately on a leader, where callers wait; otherwise when the turn ends.
+   */
   void applyTo(long index) {
     identity
         .afterStep(); // A store of another group must be detected before anything is applied to it.
@@ -555,14 +564,14 @@ public final class Replica {
     feed.skipTo(mark.index());
     snapshots.restored(mark);
     core.machine(true, true);
-    applying.restore(mark, vault);
+    applier.restore(mark, vault);
     runReads();
   }
 
   private void runReads() {
     List<ReadTask<?>> due = reads.due(feed.handedIndex());
     if (!due.isEmpty()) {
-      applying.read(due);
+      applier.read(due);
     }
   }
 
@@ -571,15 +580,15 @@ public final class Replica {
   }
 
   /** Passes committed entries to the state machine, with the callers that wait for them. */
-  void hand(List<EntryBatch> batches) {
+  void submitForApply(List<EntryBatch> batches) {
     List<Applier.Work> works = new ArrayList<>(batches.size());
     long bytes = 0;
     for (EntryBatch batch : batches) {
       works.add(new Applier.Work(batch, pending.take(batch)));
       bytes += batch.sizeBytes();
-      operations.agreed(batch, ticker.nanos());
+      operations.committed(batch, ticker.nanos());
     }
-    applying.apply(works, bytes);
+    applier.apply(works, bytes);
     if (core.isLeader() && readyTerm != core.term() && batches.getLast().term() == core.term()) {
       readyTerm = core.term();
       readyListeners.forEach(listener -> listener.accept(readyTerm));

@@ -94,12 +94,11 @@ final class ReplicaEffects implements Effects {
                 new Message.Append(term, previousIndex, previousTerm, batches, commitIndex, boot));
           }
         },
-        gone -> replica.step(new Input.Unreachable(to)));
+        failure -> replica.step(new Input.Unreachable(to)));
   }
 
   /**
-   * Loads entries: at once if they are in memory, else from disk; {@code loaded} then runs on the
-   * loop.
+   * Loads entries, synchronously if they are cached and otherwise from disk in the background. Both callbacks run on the event loop.
    */
   void load(
       long first, long last, Consumer<List<EntryBatch>> loaded, Consumer<IOException> failed) {

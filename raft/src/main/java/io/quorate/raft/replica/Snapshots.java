@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Lets the log be compacted whenever enough was applied: by a snapshot or, for a durable state
- * machine, by a checkpoint. Such a machine writes a snapshot only on request. Used on the loop.
+ * Schedules snapshots so that the log can be compacted. A durable state machine takes a checkpoint instead, which only syncs its store and records the position; it writes a full snapshot only on request. Confined to the event loop.
  */
 final class Snapshots {
   /** A checkpoint copies nothing, and frequent ones shorten the log that a restart reads. */
@@ -22,7 +21,7 @@ final class Snapshots {
 
   private final Replica replica;
   private final RaftCore core;
-  private final Applier applying;
+  private final Applier applier;
   private final ReplicaStore store;
   private final SnapshotVault vault;
   private final long everyBytes;
@@ -45,13 +44,15 @@ final class Snapshots {
   /** The last snapshot that a durable machine has restored, until a checkpoint has replaced it. */
   private long restoredIndex;
 
-  /** Up to where the log is to be compacted, whatever it retains otherwise. */
+  /**
+   * The index up to which compaction was requested, overriding the usual retention.
+   */
   private long compactIndex;
 
   Snapshots(
       Replica replica,
       RaftCore core,
-      Applier applying,
+      Applier applier,
       ReplicaStore store,
       SnapshotVault vault,
       ReplicaConfig config,
@@ -60,15 +61,15 @@ final class Snapshots {
     this.backoffNanos = config.core().electionTimeout().toNanos();
     this.replica = replica;
     this.core = core;
-    this.applying = applying;
+    this.applier = applier;
     this.store = store;
     this.vault = vault;
     this.everyBytes = config.snapshotBytes();
   }
 
   void takeSoon() {
-    if (applying.durable() == null) {
-      coverSoon();
+    if (applier.durable() == null) {
+      forceThreshold();
     } else {
       provide(() -> {});
     }
@@ -80,7 +81,7 @@ final class Snapshots {
     applied(0);
   }
 
-  private void coverSoon() {
+  private void forceThreshold() {
     bytes = Long.MAX_VALUE / 2;
     applied(0);
   }
@@ -89,26 +90,25 @@ final class Snapshots {
     compactIndex = index;
     replica.compact(index);
     if (isWanted(index) && !isTaking) {
-      coverSoon();
+      forceThreshold();
     }
   }
 
   /** Records that a snapshot replaces the state. */
   void restored(SnapshotMark mark) {
     bytes = 0;
-    restoredIndex = applying.durable() == null ? 0 : mark.index();
+    restoredIndex = applier.durable() == null ? 0 : mark.index();
   }
 
   /**
-   * With a threshold as large as the last snapshot, snapshots write no more than twice what the log
-   * does.
+   * Returns the number of applied bytes that triggers a snapshot or checkpoint. The automatic threshold grows with the last snapshot, which bounds write amplification for a large state.
    */
   private long thresholdBytes() {
     if (everyBytes != ReplicaConfig.SNAPSHOT_BYTES_AUTOMATIC) {
       return everyBytes;
     }
-    return applying.durable() == null
-        ? Math.max(everyBytes, applying.snapshotBytes())
+    return applier.durable() == null
+        ? Math.max(everyBytes, applier.snapshotBytes())
         : CHECKPOINT_BYTES;
   }
 
@@ -116,7 +116,9 @@ final class Snapshots {
     return !requests.isEmpty() && (failures == 0 || ticker.nanos() - retryNanos >= 0);
   }
 
-  /** Records that further bytes were passed to the state machine, and starts what is due. */
+  /**
+   * Records that more bytes were passed to the state machine, and starts a snapshot or checkpoint if one is due.
+   */
   void applied(long more) {
     bytes += more;
     long index = replica.handedIndex();
@@ -157,10 +159,10 @@ final class Snapshots {
           }
           served.forEach(Runnable::run);
         };
-    if (applying.durable() == null || !served.isEmpty()) {
-      applying.snapshot(mark, baseIndex, vault, done);
+    if (applier.durable() == null || !served.isEmpty()) {
+      applier.snapshot(mark, baseIndex, vault, done);
     } else {
-      applying.checkpoint(mark, Math.max(baseIndex, restoredIndex + 1), vault, done);
+      applier.checkpoint(mark, Math.max(baseIndex, restoredIndex + 1), vault, done);
     }
     restoredIndex = 0;
   }

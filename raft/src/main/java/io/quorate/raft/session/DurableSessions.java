@@ -70,7 +70,7 @@ final class DurableSessions implements DurableStateMachine {
       SessionMachine.Session session =
           sessions.computeIfAbsent(id, first -> new SessionMachine.Session());
       if (key.length == 3) {
-        session.answers.put(Long.parseLong(key[2]), Arrays.copyOfRange(value, 1, value.length));
+        session.results.put(Long.parseLong(key[2]), Arrays.copyOfRange(value, 1, value.length));
       } else {
         ByteBuffer bytes = ByteBuffer.wrap(value).position(1);
         byUse.put(bytes.getLong(), id);
@@ -83,7 +83,7 @@ final class DurableSessions implements DurableStateMachine {
         (use, id) -> {
           SessionMachine.Session session = requireNonNull(sessions.get(id));
           machine.sessions.put(id, session);
-          stored.put(id, Set.copyOf(session.answers.keySet()));
+          stored.put(id, Set.copyOf(session.results.keySet()));
           uses = use;
         });
     return records;
@@ -102,7 +102,7 @@ final class DurableSessions implements DurableStateMachine {
     String key = PREFIX + id;
     Set<Long> before = Objects.requireNonNullElse(stored.remove(id), Set.of());
     for (long number : before) {
-      if (session == null || !session.answers.containsKey(number)) {
+      if (session == null || !session.results.containsKey(number)) {
         changes.put(key + "/" + number, DELETED);
       }
     }
@@ -112,7 +112,7 @@ final class DurableSessions implements DurableStateMachine {
     }
     changes.put(
         key, ByteBuffer.allocate(17).put(VERSION).putLong(++uses).putLong(session.known).array());
-    session.answers.forEach(
+    session.results.forEach(
         (number, result) -> {
           if (!before.contains(number)) {
             changes.put(
@@ -120,7 +120,7 @@ final class DurableSessions implements DurableStateMachine {
                 ByteBuffer.allocate(1 + result.length).put(VERSION).put(result).array());
           }
         });
-    stored.put(id, Set.copyOf(session.answers.keySet()));
+    stored.put(id, Set.copyOf(session.results.keySet()));
   }
 
   /** The next commit replaces the stored sessions with those of the snapshot. */

@@ -41,7 +41,9 @@ public final class SessionClient {
   private final long session;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** The numbers of the calls that are not answered yet. */
+  /**
+   * The sequence numbers of the outstanding calls.
+   */
   private final TreeSet<Long> open = new TreeSet<>();
 
   private long last;
@@ -83,7 +85,7 @@ public final class SessionClient {
     if (pause.isNegative() || pause.isZero()) {
       throw new IllegalArgumentException("pause: " + pause + " (expected: > 0)");
     }
-    // If the answer is lost, the opened session stays unused and expires like any idle one.
+    // If the response is lost, the opened session stays unused and is evicted like any idle one.
     byte[] opening = SessionCommand.encode(new SessionCommand.Open());
     return new Attempts(proposer, timers, pause, opening, () -> true)
         .begin()
@@ -132,8 +134,8 @@ public final class SessionClient {
     long known;
     lock.lock();
     try {
-      // The group keeps the answers from the oldest open call on, so the limit is the distance
-      // from there.
+      // The group retains all results from the oldest outstanding call on, so the window is
+      // measured from that call.
       long oldest = open.isEmpty() ? last + 1 : open.first();
       if (last + 1 - oldest >= SessionMachine.ANSWERS_MAX) {
         throw new IllegalStateException(
@@ -148,12 +150,12 @@ public final class SessionClient {
     }
     SessionCommand.Call call =
         new SessionCommand.Call(session, number, known, ByteBuffer.wrap(command));
-    return untilKnown(SessionCommand.encode(call), goOn)
-        .whenComplete((reply, failure) -> answered(number))
+    return proposeWithRetries(SessionCommand.encode(call), goOn)
+        .whenComplete((reply, failure) -> markCompleted(number))
         .thenApply(this::result);
   }
 
-  private void answered(long number) {
+  private void markCompleted(long number) {
     lock.lock();
     try {
       open.remove(number);
@@ -162,7 +164,7 @@ public final class SessionClient {
     }
   }
 
-  private byte[] result(Known known) {
+  private byte[] result(Outcome known) {
     byte[] reply = known.reply;
     return switch (SessionReply.of(reply)) {
       case APPLIED -> Arrays.copyOfRange(reply, 1, reply.length);
@@ -176,20 +178,19 @@ public final class SessionClient {
 
   /** Closes the session, so that the group can discard its stored results. */
   public CompletableFuture<Void> close() {
-    return untilKnown(SessionCommand.encode(new SessionCommand.Close(session)), () -> true)
+    return proposeWithRetries(SessionCommand.encode(new SessionCommand.Close(session)), () -> true)
         .thenApply(known -> null);
   }
 
-  private CompletableFuture<Known> untilKnown(byte[] command, BooleanSupplier goOn) {
+  private CompletableFuture<Outcome> proposeWithRetries(byte[] command, BooleanSupplier goOn) {
     return new Attempts(proposer, timers, pause, command, goOn).begin();
   }
 
   /**
-   * An answer.
-   *
-   * @param repeated whether an earlier attempt may have been applied too
+   * The final outcome of a call.
+   * @param repeated whether an earlier attempt may also have been applied
    */
-  private record Known(byte[] reply, boolean repeated) {}
+  private record Outcome(byte[] reply, boolean repeated) {}
 
   /** Proposes a command until its outcome is known. */
   private static final class Attempts {
@@ -198,7 +199,7 @@ public final class SessionClient {
     private final Duration pause;
     private final byte[] command;
     private final BooleanSupplier goOn;
-    private final CompletableFuture<Known> result = new CompletableFuture<>();
+    private final CompletableFuture<Outcome> result = new CompletableFuture<>();
 
     /** Whether an attempt may have been applied. Attempts do not overlap. */
     private volatile boolean inDoubt;
@@ -216,26 +217,26 @@ public final class SessionClient {
       this.goOn = goOn;
     }
 
-    CompletableFuture<Known> begin() {
+    CompletableFuture<Outcome> begin() {
       attempt();
       return result;
     }
 
     private void attempt() {
-      var unused = proposer.apply(command).whenComplete(this::over);
+      var unused = proposer.apply(command).whenComplete(this::onAttemptCompleted);
     }
 
     private void retry() {
       try {
         attempt();
       } catch (RuntimeException e) {
-        end(e);
+        fail(e);
       }
     }
 
-    private void over(byte @Nullable [] reply, @Nullable Throwable failure) {
+    private void onAttemptCompleted(byte @Nullable [] reply, @Nullable Throwable failure) {
       if (reply != null) {
-        result.complete(new Known(reply, inDoubt));
+        result.complete(new Outcome(reply, inDoubt));
         return;
       }
       Throwable cause =
@@ -245,19 +246,19 @@ public final class SessionClient {
       if (cause instanceof RaftException.Unknown) {
         inDoubt = true;
       }
-      if (!mayHelp(cause) || (!inDoubt && !goOn.getAsBoolean())) {
-        end(cause);
+      if (!isRetryable(cause) || (!inDoubt && !goOn.getAsBoolean())) {
+        fail(cause);
         return;
       }
       try {
         timers.after(pause, this::retry);
       } catch (IllegalStateException closed) {
-        end(cause);
+        fail(cause);
       }
     }
 
     /** Whether another attempt can succeed. */
-    private static boolean mayHelp(@Nullable Throwable cause) {
+    private static boolean isRetryable(@Nullable Throwable cause) {
       return switch (cause) {
         case RaftException.Stopped stopped -> false;
         case RaftException.Refused refused ->
@@ -267,7 +268,7 @@ public final class SessionClient {
       };
     }
 
-    private void end(@Nullable Throwable why) {
+    private void fail(@Nullable Throwable why) {
       result.completeExceptionally(
           inDoubt && !(why instanceof RaftException.Unknown)
               ? new RaftException.Unknown("no attempt received a response", why)

@@ -26,10 +26,9 @@ sealed interface SessionCommand {
   record Open() implements SessionCommand {}
 
   /**
-   * A session's command.
-   *
-   * @param number the command's number in the session, from 1 on
-   * @param known the client has received the answers of all commands up to this number
+   * A command within a session.
+   * @param number the command's sequence number in the session, starting at 1
+   * @param known the sequence number up to which the client has received all results
    */
   record Call(long session, long number, long known, ByteBuffer command)
       implements SessionCommand {}
@@ -57,7 +56,9 @@ sealed interface SessionCommand {
     };
   }
 
-  /** Decodes a command; null if it is invalid, which is the same on every node. */
+  /**
+   * Decodes a command, or returns null if it is malformed. The result is deterministic, so all nodes reject the same commands.
+   */
   static @Nullable SessionCommand decode(ByteBuffer bytes) {
     ByteBuffer in = bytes.slice();
     if (!in.hasRemaining()) {

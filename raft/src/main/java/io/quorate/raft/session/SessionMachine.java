@@ -40,14 +40,16 @@ public final class SessionMachine implements StateMachine {
   private static final int FORMAT = 1;
 
   static final class Session {
-    /** By number; only of those above {@code known}. */
-    final TreeMap<Long, byte[]> answers = new TreeMap<>();
+    /**
+     * The cached results by sequence number. Those up to {@code known}, which the client has acknowledged, are discarded.
+     */
+    final TreeMap<Long, byte[]> results = new TreeMap<>();
 
     long known;
 
     Session copy() {
       Session copy = new Session();
-      copy.answers.putAll(answers);
+      copy.results.putAll(results);
       copy.known = known;
       return copy;
     }
@@ -59,7 +61,9 @@ public final class SessionMachine implements StateMachine {
   /** Receives each session that is used, or null for one that ends. */
   private final BiConsumer<Long, @Nullable Session> onChange;
 
-  /** In order of use, the one that was idle longest first. */
+  /**
+   * The sessions in LRU order, least recently used first.
+   */
   final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
   /**
@@ -125,14 +129,14 @@ public final class SessionMachine implements StateMachine {
   public byte[] apply(long index, long term, ByteBuffer command) {
     SessionCommand decoded = SessionCommand.decode(command);
     return switch (decoded) {
-      case null -> SessionReply.SENSELESS.alone();
+      case null -> SessionReply.SENSELESS.withoutPayload();
       case SessionCommand.Plain plain ->
           SessionReply.APPLIED.with(applyInner(index, term, plain.command()));
       case SessionCommand.Open open -> open(index);
       case SessionCommand.Call call -> call(index, term, call);
       case SessionCommand.Close close -> {
         end(close.session());
-        yield SessionReply.APPLIED.alone();
+        yield SessionReply.APPLIED.withoutPayload();
       }
     };
   }
@@ -159,28 +163,28 @@ public final class SessionMachine implements StateMachine {
   private byte[] call(long index, long term, SessionCommand.Call call) {
     Session session = sessions.get(call.session());
     if (session == null) {
-      return SessionReply.NO_SESSION.alone();
+      return SessionReply.NO_SESSION.withoutPayload();
     }
     onChange.accept(call.session(), session);
-    byte[] known = session.answers.get(call.number());
+    byte[] known = session.results.get(call.number());
     if (known != null) {
       return SessionReply.APPLIED.with(known);
     }
     if (call.number() <= session.known) {
-      return SessionReply.FORGOTTEN.alone();
+      return SessionReply.FORGOTTEN.withoutPayload();
     }
     if (call.known() > session.known) {
       session.known = call.known();
-      session.answers.headMap(call.known(), true).clear();
+      session.results.headMap(call.known(), true).clear();
     }
     if (call.number() <= session.known) {
-      return SessionReply.SENSELESS.alone();
+      return SessionReply.SENSELESS.withoutPayload();
     }
-    if (session.answers.size() >= ANSWERS_MAX) {
-      return SessionReply.WINDOW_FULL.alone();
+    if (session.results.size() >= ANSWERS_MAX) {
+      return SessionReply.WINDOW_FULL.withoutPayload();
     }
     byte[] result = applyInner(index, term, call.command());
-    session.answers.put(call.number(), result);
+    session.results.put(call.number(), result);
     return SessionReply.APPLIED.with(result);
   }
 
@@ -216,8 +220,8 @@ public final class SessionMachine implements StateMachine {
     for (Map.Entry<Long, Session> each : sessions.entrySet()) {
       out.writeLong(each.getKey());
       out.writeLong(each.getValue().known);
-      out.writeInt(each.getValue().answers.size());
-      for (Map.Entry<Long, byte[]> answer : each.getValue().answers.entrySet()) {
+      out.writeInt(each.getValue().results.size());
+      for (Map.Entry<Long, byte[]> answer : each.getValue().results.entrySet()) {
         out.writeLong(answer.getKey());
         out.writeInt(answer.getValue().length);
         out.write(answer.getValue());
@@ -238,15 +242,15 @@ public final class SessionMachine implements StateMachine {
       long id = data.readLong();
       Session session = new Session();
       session.known = data.readLong();
-      int answers = count("answers", data.readInt(), ANSWERS_MAX);
-      for (int k = 0; k < answers; k++) {
+      int results = count("answers", data.readInt(), ANSWERS_MAX);
+      for (int k = 0; k < results; k++) {
         long number = data.readLong();
         int length = count("length", data.readInt(), Integer.MAX_VALUE);
         byte[] answer = data.readNBytes(length);
         if (answer.length < length) {
           throw new IOException("answer: %d bytes (expected: %d)".formatted(answer.length, length));
         }
-        session.answers.put(number, answer);
+        session.results.put(number, answer);
       }
       read.add(Map.entry(id, session));
     }

@@ -3,15 +3,15 @@ package io.quorate.raft.session;
 import java.nio.ByteBuffer;
 
 /**
- * The answers of a {@link SessionMachine}: one byte, then the details.
+ * The replies of a {@link SessionMachine}: one byte, then the details.
  *
  * <pre>
  *   0 result       applied, now or by an earlier attempt
  *   1 session:8    a session was opened
  *   2              the session does not exist, or has expired
- *   3              the client has already received the answer; it is not kept any more
+ *   3              the client has already received the result, which has been discarded
  *   4              the command is invalid
- *   5              too many unanswered commands in the session
+ *   5              too many unacknowledged results in the session
  * </pre>
  */
 enum SessionReply {
@@ -34,7 +34,7 @@ enum SessionReply {
     };
   }
 
-  byte[] alone() {
+  byte[] withoutPayload() {
     return new byte[] {code()};
   }
 
@@ -46,7 +46,9 @@ enum SessionReply {
     return ByteBuffer.allocate(9).put(OPENED.code()).putLong(session).array();
   }
 
-  /** Decodes a reply; one that only a newer release knows counts as invalid. */
+  /**
+   * Decodes a reply. An unknown code from a newer release maps to {@link #SENSELESS}, which means invalid.
+   */
   static SessionReply of(byte[] reply) {
     if (reply.length > 0) {
       for (SessionReply each : values()) {

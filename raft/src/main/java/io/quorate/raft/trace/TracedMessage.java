@@ -42,8 +42,8 @@ public record TracedMessage(
    */
   static @Nullable TracedMessage of(long from, long to, Message message) {
     return switch (message) {
-      case Message.RequestVote ask ->
-          plain("MsgVote", from, to, ask.term()).at(ask.lastTerm(), ask.lastIndex());
+      case Message.RequestVote request ->
+          plain("MsgVote", from, to, request.term()).at(request.lastTerm(), request.lastIndex());
       case Message.VoteReply reply ->
           plain("MsgVoteResp", from, to, reply.term()).rejects(!reply.granted(), 0);
       case Message.Append append -> {
@@ -68,10 +68,10 @@ public record TracedMessage(
       case Message.HeartbeatAck ack -> plain("MsgHeartbeatResp", from, to, ack.term());
       case Message.InstallSnapshot install ->
           snapshot(from, to, install.term(), install.mark().index());
-      case Message.PreVote ask -> null;
+      case Message.PreVote request -> null;
       case Message.PreVoteReply reply -> null;
       case Message.TimeoutNow now -> null;
-      case Message.ReadIndex ask -> null;
+      case Message.ReadIndex request -> null;
       case Message.ReadIndexReply reply -> null;
     };
   }
@@ -89,16 +89,18 @@ public record TracedMessage(
     return new TracedMessage(type, term, from, to, 0, 0, 0, 0, false, 0);
   }
 
-  private TracedMessage at(long itsTerm, long itsIndex) {
+  private TracedMessage at(long entryTerm, long entryIndex) {
     return new TracedMessage(
-        type, term, from, to, entries, itsTerm, itsIndex, commit, reject, rejectHint);
+        type, term, from, to, entries, entryTerm, entryIndex, commit, reject, rejectHint);
   }
 
   private TracedMessage rejects(boolean rejects, long hint) {
     return new TracedMessage(type, term, from, to, entries, logTerm, index, commit, rejects, hint);
   }
 
-  /** Whether it is a request, not an answer. */
+  /**
+   * Returns whether this is a request rather than a response.
+   */
   boolean isRequest() {
     return !type.endsWith("Resp");
   }

@@ -37,7 +37,7 @@ public final class Tracer {
   /** The effects of the current step. */
   private @Nullable Effects effects;
 
-  private final Watching watching = new Watching();
+  private final TracingEffects tracingEffects = new TracingEffects();
 
   /** Creates a tracer for a core, and reports the node's initial state to the sink. */
   public Tracer(RaftCore core, TraceSink sink) {
@@ -47,7 +47,7 @@ public final class Tracer {
     term = status.hardState().term();
     commitIndex = status.commitIndex();
     appliedMembershipAt = status.applyIndex();
-    tell(Name.INIT_STATE, null, null);
+    emit(Name.INIT_STATE, null, null);
   }
 
   /** Runs a step of the core; see {@link RaftCore#step}. */
@@ -57,13 +57,13 @@ public final class Tracer {
       TracedMessage traced =
           TracedMessage.of(receive.from(), core.status().self(), receive.message());
       if (traced != null) {
-        tell(received(traced), traced, null);
+        emit(received(traced), traced, null);
       }
     } else if (input instanceof Input.Persisted) {
-      tell(Name.READY, null, null);
+      emit(Name.READY, null, null);
     }
-    core.step(input, nowNanos, watching);
-    tellState();
+    core.step(input, nowNanos, tracingEffects);
+    emitStateChanges();
   }
 
   private static Name received(TracedMessage message) {
@@ -87,25 +87,25 @@ public final class Tracer {
   }
 
   /** Reports a new role or commit index, before the events that follow from it. */
-  private void tellState() {
+  private void emitStateChanges() {
     Status status = core.status();
     if (status.role() != role || status.hardState().term() != term) {
       role = status.role();
       term = status.hardState().term();
       switch (role) {
-        case FOLLOWER -> tell(Name.BECOME_FOLLOWER, null, null);
-        case CANDIDATE -> tell(Name.BECOME_CANDIDATE, null, null);
-        case LEADER -> tell(Name.BECOME_LEADER, null, null);
+        case FOLLOWER -> emit(Name.BECOME_FOLLOWER, null, null);
+        case CANDIDATE -> emit(Name.BECOME_CANDIDATE, null, null);
+        case LEADER -> emit(Name.BECOME_LEADER, null, null);
         case PRE_CANDIDATE -> {}
       }
     }
     if (status.commitIndex() > commitIndex) {
       commitIndex = status.commitIndex();
-      tell(Name.COMMIT, null, null);
+      emit(Name.COMMIT, null, null);
     }
   }
 
-  private void tell(Name name, @Nullable TracedMessage message, @Nullable NodeIds change) {
+  private void emit(Name name, @Nullable TracedMessage message, @Nullable NodeIds change) {
     Status status = core.status();
     sink.event(
         new TraceEvent(
@@ -121,7 +121,7 @@ public final class Tracer {
   }
 
   /** Passes effects on, and reports them. */
-  private final class Watching implements ForwardingEffects {
+  private final class TracingEffects implements ForwardingEffects {
     @Override
     public Effects out() {
       return requireNonNull(effects, "effects");
@@ -129,13 +129,13 @@ public final class Tracer {
 
     @Override
     public void append(long write, EntryBatch batch) {
-      tellState();
+      emitStateChanges();
       if (role == Role.LEADER) {
         if (batch.payload() instanceof Payload.Configuration configuration) {
-          tell(Name.CHANGE_CONF, null, configuration.membership().voters());
+          emit(Name.CHANGE_CONF, null, configuration.membership().voters());
         } else {
           for (int i = 0; i < batch.payload().count(); i++) {
-            tell(Name.REPLICATE, null, null);
+            emit(Name.REPLICATE, null, null);
           }
         }
       }
@@ -144,18 +144,18 @@ public final class Tracer {
 
     @Override
     public void installSnapshot(long write, SnapshotMark mark) {
-      tellState();
-      tell(Name.RECEIVE_SNAPSHOT, null, null);
+      emitStateChanges();
+      emit(Name.RECEIVE_SNAPSHOT, null, null);
       appliedMembershipAt = mark.index();
       out().installSnapshot(write, mark);
     }
 
     @Override
     public void send(long to, Message message) {
-      tellState();
+      emitStateChanges();
       TracedMessage traced = TracedMessage.of(core.status().self(), to, message);
       if (traced != null) {
-        tell(sent(traced), traced, null);
+        emit(sent(traced), traced, null);
       }
       out().send(to, message);
     }
@@ -163,44 +163,44 @@ public final class Tracer {
     @Override
     public void sendAppend(
         long to,
-        long itsTerm,
+        long leaderTerm,
         long previousIndex,
         long previousTerm,
         long lastIndex,
         long commit,
         long boot) {
-      tellState();
+      emitStateChanges();
       TracedMessage traced =
           TracedMessage.append(
               core.status().self(),
               to,
-              itsTerm,
+              leaderTerm,
               previousIndex,
               previousTerm,
               Math.max(0, lastIndex - previousIndex),
               commit);
-      tell(Name.SEND_APPEND_ENTRIES_REQUEST, traced, null);
-      out().sendAppend(to, itsTerm, previousIndex, previousTerm, lastIndex, commit, boot);
+      emit(Name.SEND_APPEND_ENTRIES_REQUEST, traced, null);
+      out().sendAppend(to, leaderTerm, previousIndex, previousTerm, lastIndex, commit, boot);
     }
 
     @Override
-    public void sendSnapshot(long to, long itsTerm, long minimumIndex, long boot) {
-      tellState();
-      tell(
+    public void sendSnapshot(long to, long leaderTerm, long minimumIndex, long boot) {
+      emitStateChanges();
+      emit(
           Name.SEND_SNAPSHOT,
-          TracedMessage.snapshot(core.status().self(), to, itsTerm, minimumIndex),
+          TracedMessage.snapshot(core.status().self(), to, leaderTerm, minimumIndex),
           null);
-      out().sendSnapshot(to, itsTerm, minimumIndex, boot);
+      out().sendSnapshot(to, leaderTerm, minimumIndex, boot);
     }
 
     @Override
     public void apply(long index) {
-      tellState();
+      emitStateChanges();
       Membership before = core.membershipAt(appliedMembershipAt);
       Membership now = core.membershipAt(index);
       appliedMembershipAt = index;
       if (!now.equals(before)) {
-        tell(Name.APPLY_CONF_CHANGE, null, now.voters());
+        emit(Name.APPLY_CONF_CHANGE, null, now.voters());
       }
       out().apply(index);
     }

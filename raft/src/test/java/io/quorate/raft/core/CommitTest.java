@@ -7,11 +7,13 @@ import io.quorate.raft.quorum.NodeIds;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What counts as committed. */
+/**
+ * Tests the rules for advancing the commit index.
+ */
 class CommitTest {
 
   @Test
-  void an_entry_is_agreed_on_once_a_quorum_has_it_durably() {
+  void an_entry_is_committed_once_it_is_durable_on_a_quorum() {
     OneCore leader = OneCore.of(1, 2, 3, 4, 5).ready();
     leader.propose(1).persistAll().endTurn().forget();
 
@@ -34,7 +36,7 @@ class CommitTest {
   }
 
   @Test
-  void others_may_agree_before_the_leaders_disk_does_and_it_applies_later() {
+  void the_leader_may_commit_before_its_own_fsync_but_applies_after_it() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.propose(1).endTurn().forget();
 
@@ -46,7 +48,7 @@ class CommitTest {
   }
 
   @Test
-  void entries_of_an_earlier_term_are_agreed_on_with_the_first_of_the_own_term() {
+  void entries_of_earlier_terms_commit_with_the_first_entry_of_the_current_term() {
     OneCore leader = OneCore.withLog(new HardState(2, 0), 1, 2).elected().endTurn().forget();
 
     leader.ack(2, 2);
@@ -87,7 +89,7 @@ class CommitTest {
     assertThat(group.node(1).status().commitIndex()).isEqualTo(base);
     group.node(1).crash();
 
-    // (b) Node 5 wins with 3 and 4, and nobody gets its entries.
+    // (b) Node 5 wins with the votes of 3 and 4, but replicates nothing.
     group.cut(envelope -> envelope.to() == 2);
     group.advance(Duration.ofSeconds(1));
     group.cut(
@@ -100,7 +102,7 @@ class CommitTest {
     long second = group.node(5).term();
     group.node(5).crash();
 
-    backWithItsOldEntry(group, base, second);
+    reelectAndReplicateOldEntry(group, base, second);
     CoreNode three = group.node(3);
 
     // (d) Node 1 fails, node 5 comes back and overwrites it everywhere.
@@ -117,7 +119,7 @@ class CommitTest {
     assertThat(group.node(1).log()).isEqualTo(group.node(5).log());
   }
 
-  private static void backWithItsOldEntry(CoreCluster group, long base, long second) {
+  private static void reelectAndReplicateOldEntry(CoreCluster group, long base, long second) {
     // (c) Node 1 is back, wins with 2 and 3, and its old entry reaches a majority.
     group.heal();
     group.node(1).restart();
@@ -128,7 +130,7 @@ class CommitTest {
                     && envelope.message() instanceof Message.Append append
                     && append.lastIndex() > base + 1));
     group.now += Duration.ofSeconds(2).toNanos();
-    // The first attempt tells it the term of now.
+    // The first campaign only updates node 1 to the current term.
     group.elect(1).elect(1);
     assertThat(group.node(1).core().isLeader()).isTrue();
     long third = group.node(1).term();
@@ -147,7 +149,7 @@ class CommitTest {
   }
 
   @Test
-  void the_commit_index_of_a_follower_stays_behind_what_it_has() {
+  void a_followers_commit_index_never_exceeds_its_log_or_decreases() {
     OneCore node = OneCore.of(1, 2, 3);
 
     node.append(2, 1, 0, 0, 9, OneCore.batch(1, 1, 2)).forget();
@@ -159,10 +161,10 @@ class CommitTest {
   }
 
   @Test
-  void a_follower_believes_a_commit_index_only_as_far_as_the_message_shows_agreement() {
+  void a_follower_commits_only_up_to_the_last_entry_that_the_request_verifies() {
     OneCore node = OneCore.withLog(new HardState(1, 0), 1, 1, 1).forget();
 
-    // Entries 2 and 3 may be another leader's; this message vouches for 1 alone.
+    // Entries 2 and 3 may come from another leader; this request verifies only entry 1.
     node.append(2, 2, 1, 1, 3);
     assertThat(node.status().commitIndex()).isEqualTo(1);
   }

@@ -16,16 +16,19 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of pure cores with logs in memory and a network made of a list: nothing happens unless
- * the test makes it happen, or asks for {@link #settle}. Time is a number.
- *
- * <p>Watches on the way that no term has two leaders and that all apply the same.
+ * A deterministic cluster of consensus cores with in-memory disks, a simulated network and a manual clock. Messages and writes complete only when the test requests it, for example with {@link #settle}.
+ * 
+ * <p>Continuously checks Election Safety and State Machine Safety.
  */
 final class CoreCluster {
-  /** More than any test's messages between two quiet moments. */
+  /**
+   * The iteration limit of {@link #settle}, which detects a livelock.
+   */
   private static final int STEPS_MAX = 200_000;
 
-  /** A {@link Message} or {@link StartMessage} under way. */
+  /**
+   * An in-flight {@link Message} or {@link StartMessage}.
+   */
   record Envelope(long from, long to, Object message) {
     @Override
     public String toString() {
@@ -71,7 +74,9 @@ final class CoreCluster {
     return new CoreCluster(Membership.of(ids), options);
   }
 
-  /** A node that starts from a snapshot; of one that knows nobody, {@link Membership#NONE}. */
+  /**
+   * Adds and starts a node. For a joining node, pass a snapshot with {@link Membership#NONE}.
+   */
   CoreNode add(long id, SnapshotMark start) {
     CoreNode node = new CoreNode(this, options.apply(OneCore.plain(id)).build(), start);
     nodes.put(id, node);
@@ -87,7 +92,9 @@ final class CoreCluster {
     return node;
   }
 
-  /** The node that leads the highest term; null where none does. */
+  /**
+   * Returns the leader of the highest term, or null if there is no leader.
+   */
   @Nullable CoreNode leader() {
     return nodes.values().stream()
         .filter(node -> node.isUp() && node.core().isLeader())
@@ -95,8 +102,10 @@ final class CoreCluster {
         .orElse(null);
   }
 
-  /** The node that leads, of a group where one must. */
-  CoreNode leading() {
+  /**
+   * Returns the leader, and fails the test if there is none.
+   */
+  CoreNode requireLeader() {
     CoreNode leader = leader();
     if (leader == null) {
       throw new AssertionError("nobody leads (expected: somebody)");
@@ -108,7 +117,9 @@ final class CoreCluster {
     network.add(new Envelope(from, to, message));
   }
 
-  /** A node says who leads: no term may have two. */
+  /**
+   * Records the leader of a term, and checks that the term has no other leader.
+   */
   void leads(long term, long node) {
     Long other = leaders.putIfAbsent(term, node);
     if (other != null && other != node) {
@@ -116,7 +127,9 @@ final class CoreCluster {
     }
   }
 
-  /** A node applies a batch: all have to apply the same. */
+  /**
+   * Records an applied batch, and checks that no node applied a different one at that index.
+   */
   void applies(long node, long index, String batch) {
     String other = applied.putIfAbsent(index, batch);
     if (other != null && !other.equals(batch)) {
@@ -124,12 +137,16 @@ final class CoreCluster {
     }
   }
 
-  /** From now on, messages that this holds for are lost. */
+  /**
+   * Drops all matching messages from now on, replacing any earlier filter.
+   */
   void cut(Predicate<Envelope> lost) {
     cut = lost;
   }
 
-  /** Nothing reaches a node and nothing comes from it. */
+  /**
+   * Partitions a node from all others.
+   */
   void isolate(long node) {
     cut(envelope -> envelope.from() == node || envelope.to() == node);
   }
@@ -138,21 +155,27 @@ final class CoreCluster {
     cut = envelope -> false;
   }
 
-  /** Loses what is under way and this holds for; returns how many messages that were. */
+  /**
+   * Drops the matching in-flight messages, and returns their number.
+   */
   int drop(Predicate<Envelope> lost) {
     int before = network.size();
     network.removeIf(lost);
     return before - network.size();
   }
 
-  /** Delivers what is under way now and this holds for, in order. */
+  /**
+   * Delivers the matching in-flight messages in order.
+   */
   void deliver(Predicate<Envelope> wanted) {
     List<Envelope> due = network.stream().filter(wanted).toList();
     network.removeAll(due);
     due.forEach(this::deliver);
   }
 
-  /** Delivers one message, whether or not it is under way: again, late, or in another order. */
+  /**
+   * Delivers any message, which lets a test duplicate, delay or reorder messages.
+   */
   void deliver(Envelope envelope) {
     CoreNode to = nodes.get(envelope.to());
     if (to != null && to.isUp() && !cut.test(envelope)) {
@@ -164,7 +187,9 @@ final class CoreCluster {
     }
   }
 
-  /** Makes durable, ends turns and delivers until nothing is left to do. */
+  /**
+   * Persists writes, ends turns and delivers messages until the cluster is quiescent.
+   */
   CoreCluster settle() {
     for (int i = 0; i < STEPS_MAX; i++) {
       boolean quiet = network.isEmpty();
@@ -183,7 +208,9 @@ final class CoreCluster {
     throw new AssertionError("never quiet: " + network);
   }
 
-  /** Time passes in steps of half a heartbeat, and all that comes of it happens. */
+  /**
+   * Advances the clock in steps of half a heartbeat interval, settling after each step.
+   */
   CoreCluster advance(Duration time) {
     long step = Duration.ofMillis(50).toNanos();
     for (long end = now + time.toNanos(); now < end; ) {
@@ -198,7 +225,9 @@ final class CoreCluster {
     return this;
   }
 
-  /** A node campaigns and, if the others let it, leads. */
+  /**
+   * Makes a node campaign, and settles the cluster.
+   */
   CoreCluster elect(long node) {
     node(node).step(new Input.Campaign());
     return settle();

@@ -12,12 +12,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a {@link CoreCluster}: a core, its disk, and what it was asked to write and has not
- * made durable. Writes stay pending until the test persists them; a crash loses them.
+ * A node of a {@link CoreCluster}: a core with a simulated disk. Writes stay pending until the test persists them, and a crash loses pending writes.
  */
 final class CoreNode implements Effects {
 
-  /** What the disk holds, or would hold once all writes are durable. */
+  /**
+   * The contents of a simulated disk.
+   */
   private record Disk(
       HardState hardState,
       List<EntryBatch> log,
@@ -51,7 +52,9 @@ final class CoreNode implements Effects {
 
   private final Disk beginning;
 
-  /** What is durable. */
+  /**
+   * The durable state.
+   */
   private Disk disk;
 
   /** A copy of the disk that was made earlier. */
@@ -59,7 +62,9 @@ final class CoreNode implements Effects {
 
   private boolean keepsStarts;
 
-  /** What the core believes the log to be; the bytes of messages come from here. */
+  /**
+   * The state including pending writes, from which outgoing entries are read.
+   */
   private Disk memory;
 
   private final Deque<Change> pending = new ArrayDeque<>();
@@ -68,10 +73,14 @@ final class CoreNode implements Effects {
   private long boot;
   private long applied;
 
-  /** Of the runtime's own doing, in order. */
-  final List<String> told = new ArrayList<>();
+  /**
+   * The read results, rejections and recoveries that the core reported, in order.
+   */
+  final List<String> events = new ArrayList<>();
 
-  /** Of each batch applied, its text. */
+  /**
+   * The applied batches, as text.
+   */
   final List<String> appliedBatches = new ArrayList<>();
 
   CoreNode(CoreCluster cluster, CoreConfig config, SnapshotMark start) {
@@ -102,7 +111,9 @@ final class CoreNode implements Effects {
     return status().hardState().term();
   }
 
-  /** Starts with what is durable. */
+  /**
+   * Starts the node from its durable state.
+   */
   void start(boolean inDoubt) {
     LogIndex log = new LogIndex(disk.base.index(), disk.base.term(), disk.snapshot);
     disk.log.forEach(log::append);
@@ -121,14 +132,18 @@ final class CoreNode implements Effects {
     core = new RaftCore(config, restored, () -> 2 * id() * 100_000_000L, cluster.now);
   }
 
-  /** Loses what is not durable, and what was to be told. */
+  /**
+   * Crashes the node, losing its pending writes and held-back messages.
+   */
   void crash() {
     core = null;
     pending.clear();
   }
 
-  /** From its next start on, its disk keeps what it knows of starts. */
-  CoreNode keepingStarts() {
+  /**
+   * Restarts the node with a start history, which enables the start handshake.
+   */
+  CoreNode withStartHistory() {
     keepsStarts = true;
     restart();
     return this;
@@ -139,9 +154,8 @@ final class CoreNode implements Effects {
   }
 
   /**
-   * Starts from an older copy of the disk, or from an empty one if there is none.
-   *
-   * @param nextBoot which no earlier start had; it may be lower than theirs
+   * Restarts from the backup of the disk, or from an empty disk if there is none.
+   * @param nextBoot the new boot number, which must be unique but may be lower than earlier ones
    */
   void restartFromCopy(long nextBoot) {
     crash();
@@ -150,7 +164,9 @@ final class CoreNode implements Effects {
     start(false);
   }
 
-  /** As a crash, and the last durable batches are gone too. */
+  /**
+   * Crashes the node and also loses its last durable batches.
+   */
   void crashLosing(int batches) {
     crash();
     for (int i = 0; i < batches; i++) {
@@ -188,7 +204,9 @@ final class CoreNode implements Effects {
     return pending.size();
   }
 
-  /** Makes the oldest {@code writes} durable and says so once. */
+  /**
+   * Makes the oldest {@code writes} durable, and notifies the core once.
+   */
   void persist(int writes) {
     for (int i = 0; i < writes; i++) {
       disk = pending.remove().on(disk);
@@ -203,7 +221,9 @@ final class CoreNode implements Effects {
     }
   }
 
-  /** A snapshot of all that is applied becomes durable. */
+  /**
+   * Takes a durable snapshot of the applied entries.
+   */
   void takeSnapshot() {
     long index = status().applyIndex();
     SnapshotMark snapshot =
@@ -213,12 +233,16 @@ final class CoreNode implements Effects {
     step(new Input.SnapshotTaken(snapshot));
   }
 
-  /** The batches of the log as the core has it, as text. */
+  /**
+   * Returns the batches of the log as text, including pending writes.
+   */
   List<String> log() {
     return memory.log.stream().map(RecordingEffects::text).toList();
   }
 
-  /** The batches of the log as the core has it. */
+  /**
+   * Returns the batches of the log, including pending writes.
+   */
   List<EntryBatch> batches() {
     return List.copyOf(memory.log);
   }
@@ -324,22 +348,22 @@ final class CoreNode implements Effects {
 
   @Override
   public void readReady(long read, long index) {
-    told.add("read %d at %d".formatted(read, index));
+    events.add("read %d at %d".formatted(read, index));
   }
 
   @Override
   public void readRefused(long read, Refusal why) {
-    told.add("read %d refused %s".formatted(read, why));
+    events.add("read %d refused %s".formatted(read, why));
   }
 
   @Override
   public void refused(Refusal why) {
-    told.add("refused " + why);
+    events.add("refused " + why);
   }
 
   @Override
   public void compact(long index) {
-    // Whatever is gone from memory is gone from the disk as well: only snapshots can stand in.
+    // Compact the disk immediately too, so that a restart must use the snapshot.
     disk = compacted(disk, index);
     memory = compacted(memory, index);
   }
@@ -358,7 +382,7 @@ final class CoreNode implements Effects {
   @Override
   public void doubtOver(long write) {
     write(write, on -> on);
-    told.add("doubt over");
+    events.add("doubt over");
   }
 
   @Override

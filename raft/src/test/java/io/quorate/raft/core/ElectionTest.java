@@ -11,12 +11,14 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who may lead, who is asked, and what must be durable before anything is said. */
+/**
+ * Tests leader election: pre-vote, durable votes, leader stickiness and priorities.
+ */
 class ElectionTest {
   private static final Duration ELECTION = OneCore.ELECTION;
 
   @Test
-  void a_node_that_hears_nobody_asks_first_and_writes_nothing() {
+  void an_election_timeout_starts_a_pre_vote_without_a_write() {
     OneCore node = OneCore.of(1, 2, 3);
 
     node.tick(ELECTION.minusNanos(1));
@@ -30,7 +32,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_request_for_votes_leaves_once_the_own_vote_is_durable() {
+  void vote_requests_are_sent_once_the_candidates_own_vote_is_durable() {
     OneCore node = OneCore.of(1, 2, 3).tick(ELECTION).forget();
 
     node.receive(2, new Message.PreVoteReply(1, true));
@@ -55,7 +57,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_vote_leaves_once_it_is_durable_and_is_given_once_a_term() {
+  void a_vote_is_sent_once_durable_and_goes_to_one_candidate_per_term() {
     OneCore node = OneCore.of(1, 2, 3);
 
     node.receive(2, new Message.RequestVote(1, 0, 0, false));
@@ -73,7 +75,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_refusal_says_no_more_than_the_term_and_waits_for_that_to_be_durable() {
+  void a_vote_rejection_waits_until_the_new_term_is_durable() {
     OneCore node = OneCore.withLog(new HardState(1, 0), 1);
 
     node.receive(2, new Message.RequestVote(2, 0, 0, false));
@@ -83,7 +85,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_vote_for_a_candidate_rests_on_entries_that_are_durable_as_well() {
+  void a_granted_vote_waits_for_all_earlier_writes() {
     OneCore node = OneCore.of(1, 2, 3);
     node.append(3, 1, 0, 0, 0, OneCore.batch(1, 1, 1)).persist(1).forget();
     node.pass(ELECTION);
@@ -110,7 +112,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_pre_vote_is_refused_with_the_own_term_to_a_candidate_that_is_behind() {
+  void a_stale_candidates_pre_vote_is_rejected_with_the_voters_term() {
     OneCore node = OneCore.withLog(new HardState(4, 0), 1, 3);
 
     node.receive(2, new Message.PreVote(5, 1, 3));
@@ -127,7 +129,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_refused_pre_vote_tells_a_higher_term() {
+  void a_node_adopts_the_higher_term_of_a_pre_vote_rejection() {
     OneCore node = OneCore.of(1, 2, 3).tick(ELECTION).forget();
 
     node.receive(2, new Message.PreVoteReply(7, false));
@@ -135,7 +137,7 @@ class ElectionTest {
   }
 
   @Test
-  void grants_of_an_earlier_campaign_count_for_no_other_term() {
+  void grants_from_an_earlier_campaign_are_ignored() {
     OneCore node = OneCore.of(1, 2, 3).tick(ELECTION);
     node.receive(2, new Message.PreVoteReply(1, true)).persistAll();
     node.tick(ELECTION).forget();
@@ -148,7 +150,7 @@ class ElectionTest {
   }
 
   @Test
-  void nobody_listens_to_candidates_while_it_hears_from_a_leader() {
+  void a_follower_ignores_candidates_while_its_leader_is_active() {
     OneCore node = OneCore.of(1, 2, 3);
     node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().forget();
     node.pass(ELECTION.minusNanos(1));
@@ -164,7 +166,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_leader_that_hears_a_quorum_is_protected_and_steps_down_when_it_does_not() {
+  void a_leader_ignores_candidates_and_steps_down_without_an_active_quorum() {
     OneCore node = OneCore.of(1, 2, 3).ready();
     node.receive(3, new Message.RequestVote(2, 9, 9, false));
     assertThat(node.take()).isEmpty();
@@ -179,7 +181,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_candidate_whom_the_leader_asked_to_campaign_is_listened_to() {
+  void a_leadership_transfer_bypasses_leader_stickiness() {
     OneCore node = OneCore.of(1, 2, 3);
     node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().forget();
 
@@ -193,7 +195,7 @@ class ElectionTest {
   }
 
   @Test
-  void with_leases_a_node_that_has_just_started_votes_for_nobody() {
+  void with_leases_a_node_does_not_vote_for_one_timeout_after_starting() {
     OneCore node =
         OneCore.with(Membership.of(1, 2, 3), config -> config.leases(CoreConfig.Leases.ON));
 
@@ -206,7 +208,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_vote_asked_for_twice_does_not_make_a_follower_forget_its_leader() {
+  void a_duplicate_vote_request_does_not_clear_the_known_leader() {
     OneCore node = OneCore.of(1, 2, 3);
     node.receive(2, new Message.RequestVote(1, 0, 0, false)).persistAll();
     node.receive(2, new Message.Heartbeat(1, 1, 0)).forget();
@@ -217,7 +219,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_node_votes_for_nobody_in_a_term_whose_leader_it_knows() {
+  void a_node_denies_its_vote_in_a_term_that_has_a_leader() {
     OneCore node = OneCore.of(1, 2, 3);
     node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().forget();
 
@@ -237,7 +239,7 @@ class ElectionTest {
   }
 
   @Test
-  void votes_that_came_before_the_own_one_was_durable_wait_for_it() {
+  void a_single_voter_becomes_leader_once_its_own_vote_is_durable() {
     OneCore node = OneCore.of(1);
 
     node.tick(ELECTION);
@@ -262,7 +264,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_voter_of_high_priority_that_is_silent_keeps_nobody_waiting() {
+  void heartbeats_omit_the_priority_of_an_inactive_voter() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.receive(2, new Message.HeartbeatAck(1, 1, 0));
     leader.receive(3, new Message.HeartbeatAck(1, 1, 5));
@@ -281,7 +283,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_leader_of_high_priority_is_not_waited_for_once_it_is_gone() {
+  void heartbeats_omit_the_leaders_own_priority() {
     OneCore leader = OneCore.with(Membership.of(1, 2, 3), config -> config.priority(9)).ready();
     leader.receive(2, new Message.HeartbeatAck(1, 1, 2));
 
@@ -293,7 +295,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_node_of_lower_priority_lets_the_others_go_first_once() {
+  void a_low_priority_delays_only_the_first_campaign() {
     OneCore node = OneCore.of(1, 2, 3);
     node.receive(2, new Message.Heartbeat(1, 1, 5)).persistAll();
     node.tick(ELECTION.multipliedBy(2)).forget();
@@ -320,7 +322,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_learner_of_high_priority_keeps_no_voter_waiting() {
+  void heartbeats_omit_the_priority_of_a_learner() {
     Membership group = Membership.of(NodeIds.of(1, 2, 3), NodeIds.of(4));
     OneCore node = OneCore.of(group).ready();
     node.receive(4, new Message.HeartbeatAck(1, 1, 9));
@@ -333,11 +335,11 @@ class ElectionTest {
   }
 
   @Test
-  void a_node_that_is_no_voter_never_campaigns() {
+  void a_non_voter_does_not_campaign() {
     OneCore learner = OneCore.of(Membership.of(NodeIds.of(2, 3), NodeIds.of(1)));
-    OneCore stranger = OneCore.of(2, 3);
+    OneCore nonMember = OneCore.of(2, 3);
 
-    for (OneCore node : new OneCore[] {learner, stranger}) {
+    for (OneCore node : new OneCore[] {learner, nonMember}) {
       node.forget();
       node.tick(ELECTION).tick(ELECTION).step(new Input.Campaign());
       node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().forget();
@@ -347,7 +349,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_learner_votes_all_the_same_since_the_candidate_may_know_better() {
+  void a_learner_votes_because_the_candidate_may_have_a_newer_configuration() {
     OneCore learner = OneCore.of(Membership.of(NodeIds.of(2, 3), NodeIds.of(1)));
 
     learner.receive(2, new Message.RequestVote(1, 0, 0, false)).persistAll();
@@ -365,12 +367,14 @@ class ElectionTest {
                 (proxy, method, arguments) -> {
                   throw new IllegalStateException(method.getName());
                 });
-    Input news = new Input.Receive(2, new Message.TermIsOver(7));
-    assertThatThrownBy(() -> leader.core.step(news, 0, failing)).hasMessage("hardState");
+    Input higherTerm = new Input.Receive(2, new Message.TermIsOver(7));
+    assertThatThrownBy(() -> leader.core.step(higherTerm, 0, failing)).hasMessage("hardState");
     assertThat(leader.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  /** By the candidate's log it is a voter, and no one can be elected without its vote. */
+  /**
+   * In the candidate's configuration this node is a voter, whose vote is required for a majority.
+   */
   @Test
   void a_learner_leads_if_a_candidate_that_lacks_its_entries_needs_its_vote() {
     OneCore learner = OneCore.of(Membership.of(NodeIds.of(2, 3), NodeIds.of(1)));
@@ -389,7 +393,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_node_that_was_removed_cannot_disturb_those_who_stay() {
+  void a_removed_node_cannot_disrupt_the_group() {
     CoreCluster group = CoreCluster.of(3).elect(1);
     group.change(1, new MembershipChange.Remove(3)).settle();
     long term = group.node(1).term();
@@ -401,7 +405,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_message_of_a_past_term_is_told_that_it_is_over() {
+  void a_request_from_a_stale_term_is_rejected_with_the_current_term() {
     OneCore node = OneCore.withLog(new HardState(3, 0), 3).forget();
 
     node.receive(2, new Message.Heartbeat(2, 1, 0));
@@ -418,7 +422,7 @@ class ElectionTest {
   }
 
   @Test
-  void three_of_five_are_enough_and_two_are_not() {
+  void three_of_five_nodes_can_elect_a_leader_but_two_cannot() {
     CoreCluster group = CoreCluster.of(5);
     group.cut(envelope -> envelope.to() > 3 || envelope.from() > 3);
     group.advance(Duration.ofSeconds(3));

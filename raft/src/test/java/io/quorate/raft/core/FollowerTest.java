@@ -8,7 +8,9 @@ import io.quorate.raft.membership.Membership;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node does with what its leader sends. */
+/**
+ * Tests how a follower handles entries and heartbeats.
+ */
 class FollowerTest {
   private static final HardState TERM_3 = new HardState(3, 0);
 
@@ -28,7 +30,7 @@ class FollowerTest {
   }
 
   @Test
-  void what_is_committed_is_applied_once_it_is_durable_here() {
+  void committed_entries_are_applied_once_they_are_durable_locally() {
     OneCore node = OneCore.of(1, 2, 3);
 
     node.append(2, 1, 0, 0, 2, OneCore.batch(1, 1, 1), OneCore.batch(1, 2, 1)).forget();
@@ -41,7 +43,7 @@ class FollowerTest {
   }
 
   @Test
-  void what_it_has_already_is_not_written_again() {
+  void duplicate_entries_are_not_written_again() {
     OneCore node = OneCore.withLog(TERM_3, 1, 1, 3);
 
     node.append(2, 3, 0, 0, 0, OneCore.batch(1, 1, 1), OneCore.batch(1, 2, 1));
@@ -53,7 +55,7 @@ class FollowerTest {
   }
 
   @Test
-  void what_contradicts_the_leader_is_dropped_and_nothing_before_it() {
+  void the_log_is_truncated_at_the_first_conflicting_entry() {
     OneCore node = OneCore.withLog(TERM_3, 1, 1, 2, 2, 2).forget();
 
     node.append(2, 3, 1, 1, 0, OneCore.batch(1, 2, 1), OneCore.batch(3, 3, 2));
@@ -67,7 +69,7 @@ class FollowerTest {
   }
 
   @Test
-  void entries_behind_what_is_missing_or_differs_are_refused_with_a_hint() {
+  void an_append_that_fails_the_consistency_check_is_rejected_with_a_hint() {
     OneCore node = OneCore.withLog(TERM_3, 1, 1, 2).forget();
 
     node.append(2, 3, 5, 3, 0, OneCore.batch(3, 6, 1));
@@ -82,7 +84,7 @@ class FollowerTest {
   }
 
   @Test
-  void old_news_is_acknowledged_up_to_what_is_committed() {
+  void a_stale_append_is_acknowledged_with_the_commit_index() {
     OneCore node = OneCore.withLog(TERM_3, 1, 1, 1);
     node.append(2, 3, 3, 1, 3).forget();
 
@@ -92,7 +94,7 @@ class FollowerTest {
   }
 
   @Test
-  void what_is_committed_is_never_dropped_whatever_a_message_says() {
+  void committed_entries_are_never_truncated() {
     OneCore node = OneCore.withLog(TERM_3, 1, 1, 1);
     node.append(2, 3, 3, 1, 2).forget();
 
@@ -103,19 +105,19 @@ class FollowerTest {
   }
 
   @Test
-  void a_leader_that_contradicts_what_is_committed_stops_the_node() {
+  void a_conflict_with_a_committed_entry_stops_the_node() {
     OneCore node = OneCore.of(1, 2, 3);
     node.append(2, 1, 0, 0, 1, OneCore.batch(1, 1, 1)).persistAll().forget();
     node.append(2, 1, 1, 1, 1, OneCore.batch(1, 2, 1)).persistAll().forget();
 
-    // A batch that begins before what is committed and ends behind it, as nobody ever made one.
+    // A conflicting batch that straddles the commit index, which no correct leader sends.
     assertThatThrownBy(() -> node.append(2, 2, 0, 0, 1, OneCore.batch(2, 1, 3)))
         .isInstanceOf(InvariantViolatedException.class)
         .hasMessageContaining("committed entries are truncated");
   }
 
   @Test
-  void a_heartbeat_is_answered_with_its_round_and_tells_nothing_of_the_log() {
+  void a_heartbeat_response_echoes_the_round_and_acknowledges_no_entries() {
     OneCore node = OneCore.of(1, 2, 3);
 
     node.receive(2, new Message.Heartbeat(1, 17, 0));
@@ -152,14 +154,14 @@ class FollowerTest {
   }
 
   @Test
-  void an_acknowledgement_of_entries_that_are_truncated_meanwhile_is_never_sent_late() {
+  void an_acknowledgement_of_truncated_entries_keeps_its_original_term() {
     OneCore node = OneCore.of(1, 2, 3);
     node.append(2, 1, 0, 0, 0, OneCore.batch(1, 1, 1), OneCore.batch(1, 2, 1)).forget();
 
     node.append(3, 2, 0, 0, 0, OneCore.batch(2, 1, 1)).forget();
     node.persistAll();
     List<String> sent = node.take();
-    // The first leader's term is over: its acknowledgement says so and can harm nobody.
+    // The first acknowledgement carries term 1, so the new leader cannot count it.
     assertThat(sent)
         .containsExactly(
             "to 2: AppendAck[term=1, matchIndex=2, commitIndex=0, boot=1]",
@@ -168,7 +170,7 @@ class FollowerTest {
   }
 
   @Test
-  void a_restarted_node_takes_entries_where_its_snapshot_ends() {
+  void a_restarted_node_appends_only_the_entries_after_its_snapshot() {
     Membership group = Membership.of(1, 2, 3);
     OneCore node =
         new OneCore(CoreConfig.defaults(1), Restored.beginning(new SnapshotMark(10, 2, group)));

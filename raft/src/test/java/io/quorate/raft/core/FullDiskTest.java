@@ -6,15 +6,16 @@ import io.quorate.raft.membership.Membership;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Nodes whose disks take no commands. */
+/**
+ * Tests leadership and proposals when disks are full.
+ */
 class FullDiskTest {
   private static final int FULL = CoreState.NO_ROOM;
 
   /**
-   * Two seconds in which nodes 2 and 3 answer with these priorities; returns whom it told to
-   * campaign.
+   * Runs two seconds of heartbeats to which nodes 2 and 3 respond with the given priorities; returns the {@code TimeoutNow} messages sent.
    */
-  private static List<String> told(OneCore leader, int second, int third) {
+  private static List<String> transfersSent(OneCore leader, int second, int third) {
     for (int round = 2; round < 22; round++) {
       leader
           .tick(OneCore.HEARTBEAT)
@@ -31,18 +32,18 @@ class FullDiskTest {
   }
 
   @Test
-  void a_leader_without_room_hands_over_whatever_its_priority() {
-    assertThat(told(full(), 0, 1)).containsExactly("to 3: TimeoutNow[term=1]");
+  void a_leader_with_a_full_disk_transfers_leadership_despite_its_priority() {
+    assertThat(transfersSent(full(), 0, 1)).containsExactly("to 3: TimeoutNow[term=1]");
   }
 
   @Test
-  void it_stays_where_the_others_could_commit_nothing() {
-    assertThat(told(full(), FULL, FULL)).isEmpty();
-    assertThat(told(full(), 0, FULL)).isEmpty();
+  void a_leader_with_a_full_disk_stays_if_the_others_could_not_commit() {
+    assertThat(transfersSent(full(), FULL, FULL)).isEmpty();
+    assertThat(transfersSent(full(), 0, FULL)).isEmpty();
   }
 
   @Test
-  void a_follower_tells_its_priority_only_while_it_has_room() {
+  void a_follower_with_a_full_disk_reports_the_lowest_priority() {
     OneCore node = OneCore.with(Membership.of(1, 2, 3), config -> config.priority(9));
     node.core.room(false);
     assertThat(node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().take())
@@ -55,9 +56,9 @@ class FullDiskTest {
   @Test
   void commands_are_refused_while_a_majority_is_full() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    assertThat(told(leader, FULL, FULL)).isEmpty();
+    assertThat(transfersSent(leader, FULL, FULL)).isEmpty();
     assertThat(leader.propose(1).take()).containsExactly("refused NO_ROOM");
-    assertThat(told(leader, FULL, 0)).isEmpty();
+    assertThat(transfersSent(leader, FULL, 0)).isEmpty();
     assertThat(leader.propose(1).take()).containsExactly("#3 append 1/2");
   }
 }

@@ -7,11 +7,15 @@ import io.quorate.raft.quorum.NodeIds;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Leadership that goes to another node on purpose. */
+/**
+ * Tests requested and automatic leadership transfers (thesis §3.10).
+ */
 class LeadershipTransferTest {
 
-  /** Heartbeats go out and are answered by 2 and 3, for as long as it takes. */
-  private static OneCore alive(OneCore leader, Duration time) {
+  /**
+   * Advances the clock while nodes 2 and 3 acknowledge every heartbeat.
+   */
+  private static OneCore runHeartbeats(OneCore leader, Duration time) {
     for (long left = time.toMillis(); left > 0; left -= 100) {
       leader.tick(OneCore.HEARTBEAT);
       if (leader.core.isLeader()) {
@@ -23,7 +27,7 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void a_voter_that_has_all_is_told_at_once() {
+  void an_up_to_date_target_is_sent_timeout_now_immediately() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
     leader.transfer(3);
@@ -68,11 +72,11 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void a_transfer_that_takes_too_long_is_over_and_proposals_are_taken_again() {
+  void proposals_are_accepted_again_after_a_transfer_times_out() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.propose(1).endTurn().persistAll().ack(2, 2).transfer(3);
 
-    alive(leader, Duration.ofMillis(900)).forget();
+    runHeartbeats(leader, Duration.ofMillis(900)).forget();
     leader.tick(OneCore.HEARTBEAT);
     assertThat(leader.take()).contains("refused TRANSFER_TIMED_OUT");
     leader.propose(1);
@@ -82,7 +86,7 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void a_node_that_is_told_to_campaigns_at_once_past_the_leaders_protection() {
+  void timeout_now_from_the_leader_starts_an_election_without_a_pre_vote() {
     OneCore node = OneCore.of(1, 2, 3);
     node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().forget();
 
@@ -98,7 +102,7 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void leadership_goes_where_it_was_sent() {
+  void the_target_of_a_transfer_becomes_leader() {
     CoreCluster group = CoreCluster.of(3).elect(1).propose(1, 3);
 
     group.node(1).step(new Input.Transfer(3));
@@ -114,20 +118,20 @@ class LeadershipTransferTest {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.propose(1).endTurn().ack(3, 2).forget();
 
-    alive(leader, Duration.ofSeconds(2));
+    runHeartbeats(leader, Duration.ofSeconds(2));
     assertThat(leader.take()).doesNotContain("to 3: TimeoutNow[term=1]");
-    alive(leader, Duration.ofMillis(100));
+    runHeartbeats(leader, Duration.ofMillis(100));
     assertThat(leader.take()).contains("to 3: TimeoutNow[term=1]");
-    alive(leader, Duration.ofMillis(1_900));
+    runHeartbeats(leader, Duration.ofMillis(1_900));
     assertThat(leader.core.isLeader()).isTrue();
-    alive(leader, Duration.ofMillis(100));
+    runHeartbeats(leader, Duration.ofMillis(100));
     assertThat(leader.core.isLeader()).isFalse();
     leader.forget().step(new Input.Campaign()).tick(Duration.ofSeconds(3));
     assertThat(leader.take()).isEmpty();
   }
 
   @Test
-  void a_group_goes_on_when_the_leaders_disk_hangs() {
+  void another_node_becomes_leader_when_the_leaders_disk_stalls() {
     CoreCluster group = CoreCluster.of(3).elect(1);
     CoreNode slow = group.node(1);
     group.propose(1, 1);
@@ -160,7 +164,7 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void a_voter_of_higher_priority_takes_over_once_it_has_all() {
+  void a_voter_of_higher_priority_takes_over_once_it_has_caught_up() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.propose(1).endTurn().persistAll().ack(3, 2).forget();
 

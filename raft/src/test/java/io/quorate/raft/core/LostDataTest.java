@@ -16,19 +16,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What goes wrong between a loss of data and its repair: messages are late, nodes are unreachable,
- * disks are lost again. The simulator has found each of these mistakes.
+ * Tests the races between a node's data loss and its readmission: delayed messages, partitions and repeated disk loss. {@link IncarnationHandshake} explains the protocol and its terms.
  */
 class LostDataTest {
   private static final Duration LONG = Duration.ofSeconds(5);
 
   private static CoreCluster group() {
     CoreCluster group = CoreCluster.of(3);
-    group.nodes.values().forEach(CoreNode::keepingStarts);
+    group.nodes.values().forEach(CoreNode::withStartHistory);
     return group.settle().elect(1);
   }
 
-  /** What a node says that has lost data and still has its vote. */
+  /**
+   * Returns the data-loss report of a voter that has not been demoted yet.
+   */
   private static StartMessage lost(long term, long round) {
     return new StartMessage.Started(term, 20, 0, 0, true, round);
   }
@@ -49,7 +50,7 @@ class LostDataTest {
   }
 
   @Test
-  void a_node_says_nothing_else_until_its_start_is_stored() {
+  void a_node_sends_no_raft_message_until_the_peer_confirms_its_boot() {
     OneCore one = core(Starts.NONE.started(7)).receive(2, new Message.Heartbeat(0, 1, 0));
     assertThat(one.take())
         .filteredOn(line -> line.startsWith("to 2: "))
@@ -59,7 +60,7 @@ class LostDataTest {
   }
 
   @Test
-  void a_start_is_named_only_once_it_is_stored() {
+  void a_boot_is_confirmed_only_once_it_is_durable() {
     OneCore one = core(Starts.NONE.started(7).with(2, new Starts.Known(100, 0))).persistAll();
     one.receive(2, new StartMessage.Started(0, 200, 100, 0, false, 0));
     one.receive(2, new StartMessage.Started(0, 100, 0, 0, false, 0));
@@ -69,10 +70,10 @@ class LostDataTest {
   }
 
   /**
-   * Its disk was emptied after it was removed; the other one was removed too, and knows no more.
+   * The node was removed and wiped. The candidate was removed too, and has an obsolete configuration.
    */
   @Test
-  void a_node_that_lacks_the_entries_since_it_had_no_vote_does_not_vote() {
+  void a_node_whose_log_ends_before_its_non_voter_index_does_not_vote() {
     OneCore one = core(Starts.NONE.started(7).since(50, 1, 7)).pass(OneCore.ELECTION);
     one.receive(2, new StartMessage.StartKnown(0, 7, 0, false)).forget();
     one.receive(2, new Message.PreVote(1, 40, 0));
@@ -82,7 +83,7 @@ class LostDataTest {
   }
 
   @Test
-  void a_member_that_was_away_learns_of_a_start_later() {
+  void a_partitioned_member_records_a_restart_after_the_partition_heals() {
     CoreCluster group = group();
     group.isolate(2);
     group.node(3).copyDisk();
@@ -98,7 +99,7 @@ class LostDataTest {
   }
 
   @Test
-  void an_emptied_node_learns_again_of_the_starts_of_others() {
+  void a_wiped_node_records_the_boots_of_its_peers_again() {
     CoreCluster group = group();
     group.node(3).restartFromCopy(10);
     group.advance(LONG);
@@ -110,7 +111,7 @@ class LostDataTest {
   }
 
   @Test
-  void an_outdated_answer_does_not_look_like_a_loss() {
+  void a_stale_handshake_reply_is_not_mistaken_for_data_loss() {
     OneCore one = core(Starts.NONE.started(7).since(50, 1, 7));
     one.receive(2, new StartMessage.StartKnown(0, 99, 20, false));
     assertThat(one.status().inDoubt()).isFalse();
@@ -119,28 +120,30 @@ class LostDataTest {
   }
 
   @Test
-  void a_directory_of_another_node_counts_as_a_loss() {
+  void another_nodes_directory_counts_as_data_loss() {
     Starts starts = Starts.NONE.started(7);
     assertThat(core(starts).status().inDoubt()).isFalse();
     assertThat(core(starts.of(1)).status().inDoubt()).isFalse();
     assertThat(core(starts.of(2)).status().inDoubt()).isTrue();
   }
 
-  /** It is down when the leader has taken its vote away, and empty again when it comes back. */
+  /**
+   * The second loss occurs just after the leader has demoted the node.
+   */
   @Test
   void a_node_that_loses_its_disk_twice_becomes_a_voter_again() {
     CoreCluster group = group();
     group.node(3).restartFromCopy(10);
-    while (group.leading().status().membership().voters().contains(3)) {
+    while (group.requireLeader().status().membership().voters().contains(3)) {
       group.advance(Duration.ofMillis(50));
     }
     group.node(3).restartFromCopy(20);
     group.advance(LONG);
-    assertThat(group.leading().status().membership()).isEqualTo(Membership.of(1, 2, 3));
+    assertThat(group.requireLeader().status().membership()).isEqualTo(Membership.of(1, 2, 3));
   }
 
   @Test
-  void one_of_two_voters_does_not_commit_alone_once_the_other_speaks_again() {
+  void one_of_two_voters_stops_committing_alone_once_the_other_responds() {
     OneCore one = core(Starts.NONE.started(7), 1, 2).elected();
     one.receive(2, lost(one.term(), 1));
     one.receive(2, new Message.HeartbeatAck(one.term(), 2, 0));
@@ -153,9 +156,11 @@ class LostDataTest {
     assertThat(one.status().commitIndex()).isEqualTo(one.status().lastIndex());
   }
 
-  /** The other one may have been taken in again since, and have voted. */
+  /**
+   * After an earlier report, the other voter may have been readmitted and have voted.
+   */
   @Test
-  void one_of_two_voters_leads_without_the_other_only_if_that_has_lost_data_now() {
+  void one_of_two_voters_wins_alone_only_with_a_current_data_loss_report() {
     OneCore one = core(Starts.NONE.started(7), 1, 2);
     one.receive(2, lost(0, 0)).tick(OneCore.ELECTION).persistAll();
     assertThat(one.status().role()).as("said before the election").isEqualTo(Role.PRE_CANDIDATE);
@@ -168,17 +173,17 @@ class LostDataTest {
   }
 
   @Test
-  void a_candidate_takes_over_the_term_of_a_voter_that_has_lost_data() {
+  void a_candidate_adopts_the_term_of_a_voter_that_has_lost_data() {
     OneCore one = core(Starts.NONE.started(7), 1, 2).tick(OneCore.ELECTION);
     one.receive(2, lost(9, 0));
     assertThat(one.term()).isEqualTo(9);
   }
 
   /**
-   * An emptied node campaigns when leadership is transferred to it, before it knows of its loss.
+   * A wiped node can raise its term in a leadership transfer before it detects its data loss.
    */
   @Test
-  void a_leader_takes_over_the_term_of_a_member_that_has_lost_data() {
+  void a_leader_adopts_the_term_of_a_member_that_has_lost_data() {
     OneCore one = core(Starts.NONE.started(7)).elected();
     one.receive(4, lost(9, 0));
     assertThat(one.core.isLeader()).as("after one that is no member").isTrue();
@@ -187,18 +192,22 @@ class LostDataTest {
     assertThat(one.term()).isEqualTo(9);
   }
 
-  /** A late message of an earlier start is answered with what is known of the latest. */
+  /**
+   * The reply to a delayed announcement carries the latest boot number and the index recorded with it.
+   */
   @Test
-  void a_voter_does_not_take_the_answer_to_an_old_message_for_the_end_of_its_vote() {
+  void a_voter_does_not_mistake_a_stale_handshake_reply_for_a_demotion() {
     OneCore one = core(Starts.NONE.started(7));
     one.receive(2, new StartMessage.StartKnown(0, 7, 50, false)).forget();
     one.receive(2, new Message.PreVote(1, 40, 0));
     assertThat(one.take()).contains("to 2: " + new Message.PreVoteReply(1, true));
   }
 
-  /** Otherwise it would take what others know of an earlier node with its id for a loss. */
+  /**
+   * Otherwise it would mistake its peers' records of an earlier node with the same id for a data loss.
+   */
   @Test
-  void a_new_node_asks_the_leader_since_when_it_has_no_vote() {
+  void a_new_node_requests_its_non_voter_index_from_the_leader() {
     OneCore one = core(Starts.NONE.started(7), Membership.of(2, 3));
     one.receive(2, new StartMessage.StartKnown(0, 7, 0, false)).forget();
     one.receive(2, new Message.Heartbeat(0, 1, 0));
@@ -209,12 +218,11 @@ class LostDataTest {
   }
 
   /**
-   * Its disk was emptied after it was removed. The other voter of the old membership may have lost
-   * its own, and say so: then this node would lead a group that has gone on without both.
+   * The node was removed and wiped. If it acted on an obsolete configuration whose other voter reports data loss, it would elect itself in a group that has removed both.
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_node_without_a_vote_stores_no_old_membership_before_it_knows_since_when(
+  void a_non_voter_stores_no_entries_until_it_has_its_non_voter_index(
       boolean bySnapshot) {
     OneCore one = core(Starts.NONE.started(7)).receive(2, new Message.Heartbeat(9, 1, 0));
     Membership old = Membership.of(1, 3);
@@ -237,9 +245,11 @@ class LostDataTest {
     assertThat(one.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  /** Its own vote is not needed then, so it can wait for its entries. */
+  /**
+   * A non-voter is not needed for the first commit, so it can wait for its entries until then.
+   */
   @Test
-  void a_leader_says_who_has_no_vote_before_it_has_committed_anything() {
+  void a_leader_reports_non_voter_status_before_its_first_commit() {
     OneCore one = core(Starts.NONE.started(7), 1, 3).elected();
     one.receive(2, new StartMessage.Started(0, 40, 0, 0, false, 0)).persistAll();
     assertThat(one.take())
@@ -247,11 +257,10 @@ class LostDataTest {
   }
 
   /**
-   * Its disk is lost twice while nothing is committed. A member may have stored the start between
-   * the two at the same index, and would name it later, from an older copy of its own directory.
+   * The disk is lost twice while nothing is committed. A peer may have recorded the intermediate boot at the same index, and could report it later after being restored from a backup.
    */
   @Test
-  void a_node_without_a_vote_gets_a_later_index_than_its_earlier_start() {
+  void the_non_voter_index_exceeds_the_index_of_the_previous_boot() {
     Membership members =
         new Membership(
             NodeIds.of(1), NodeIds.none(), NodeIds.of(2), NodeIds.none(), NodeIds.of(2), false);
@@ -271,7 +280,7 @@ class LostDataTest {
   }
 
   @Test
-  void late_messages_do_not_give_a_node_its_vote_back_that_has_lost_data_since() {
+  void acknowledgements_from_before_a_data_loss_do_not_promote_the_node() {
     Starts.Known known = new Starts.Known(20, 0);
     OneCore one = core(Starts.NONE.started(7).with(2, known), 1, 2).elected();
     one.propose(1).persistAll();
@@ -283,9 +292,11 @@ class LostDataTest {
     assertThat(one.status().membership().voters()).isEqualTo(NodeIds.of(1));
   }
 
-  /** If the leader stopped then, no one could end the doubt, and no one could lead. */
+  /**
+   * Otherwise a leader crash would deadlock the group: an election would need this node's vote, and its recovery would need a leader.
+   */
   @Test
-  void a_new_node_gets_no_vote_while_it_is_in_doubt() {
+  void a_new_node_is_not_promoted_while_it_is_in_doubt() {
     OneCore one = OneCore.of(1).elected().change(new MembershipChange.Join(2)).persistAll();
     long last = one.status().lastIndex();
     one.receive(2, new Message.AppendAck(one.term(), last, 0, 1)).persistAll();
@@ -294,7 +305,9 @@ class LostDataTest {
     assertThat(one.status().membership().voters()).isEqualTo(NodeIds.of(1, 2));
   }
 
-  /** The other one may have removed it, and gone on alone. */
+  /**
+   * The other voter may have completed the removal and committed entries alone.
+   */
   @Test
   void a_voter_that_is_being_removed_does_not_lead_without_the_other_one() throws Exception {
     Membership pair = Membership.of(1, 2);
@@ -306,9 +319,11 @@ class LostDataTest {
     }
   }
 
-  /** The agreement of the other voter would be needed, which it cannot give. */
+  /**
+   * Any other change would need an acknowledgement from the voter that has lost data.
+   */
   @Test
-  void one_of_two_voters_takes_the_other_in_again_before_it_changes_anything_else() {
+  void a_voter_that_has_lost_data_is_demoted_before_any_other_change() {
     OneCore one = core(Starts.NONE.started(7), 1, 2).elected();
     one.receive(2, lost(one.term(), 1));
     one.propose(1).persistAll();
@@ -318,7 +333,7 @@ class LostDataTest {
   }
 
   @Test
-  void one_of_two_voters_does_not_commit_alone_while_the_other_gets_its_vote_back() {
+  void one_of_two_voters_does_not_commit_alone_while_the_other_is_promoted() {
     OneCore one = core(Starts.NONE.started(7), 1, 2).elected();
     one.receive(2, new StartMessage.Started(one.term(), 20, 0, 5, true, 1));
     one.propose(1).persistAll();
@@ -326,7 +341,7 @@ class LostDataTest {
   }
 
   @Test
-  void a_late_message_does_not_take_the_vote_of_a_node_away_again() {
+  void a_data_loss_report_for_an_acknowledged_round_is_ignored() {
     OneCore one = core(Starts.NONE.started(7)).elected();
     one.receive(2, new Message.HeartbeatAck(one.term(), 5, 0)).persistAll();
     one.receive(3, new Message.AppendAck(one.term(), one.status().lastIndex(), 0, 0));
@@ -338,7 +353,7 @@ class LostDataTest {
   }
 
   @Test
-  void a_late_message_does_not_take_the_vote_away_that_a_node_has_got_back() {
+  void a_stale_data_loss_report_does_not_demote_a_readmitted_voter() {
     OneCore one = core(Starts.NONE.started(7), 1, 2).elected();
     for (int round = 0; round < 5; round++) {
       one.tick(OneCore.HEARTBEAT);
@@ -358,9 +373,11 @@ class LostDataTest {
     assertThat(one.status().membership().voters()).isEqualTo(NodeIds.of(1));
   }
 
-  /** The next leader may have to end the change, and the node may be empty once more by then. */
+  /**
+   * A later leader may have to finish the readmission, and the node may have been wiped again by then.
+   */
   @Test
-  void the_change_that_takes_a_vote_away_says_that_the_node_gets_it_back() {
+  void the_demotion_entry_also_marks_the_node_for_promotion() {
     Starts.Known known = new Starts.Known(20, 0);
     OneCore one = core(Starts.NONE.started(7).with(2, known).with(3, known)).elected();
     one.receive(3, new Message.AppendAck(one.term(), one.status().lastIndex(), 0, 20));
@@ -370,7 +387,7 @@ class LostDataTest {
   }
 
   @Test
-  void the_leader_tells_who_has_lost_data_and_who_never_appeared() {
+  void the_status_shows_followers_that_lost_data_or_never_started() {
     OneCore one = core(Starts.NONE.started(7).with(2, new Starts.Known(20, 0))).elected();
     assertThat(one.status().failuresTolerated()).hasValue(1);
     one.receive(2, lost(one.term(), 6));

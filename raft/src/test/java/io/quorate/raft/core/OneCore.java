@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * One core whose other nodes are the test itself, and whose every effect is seen. Its election
- * timer is never lengthened by chance: it runs out after one election timeout, 1 s.
+ * A single core under test. The test plays the other nodes, and all effects are recorded. The election timeout is not randomized, and is exactly 1 s.
  */
 final class OneCore {
   static final Duration ELECTION = Duration.ofSeconds(1);
@@ -27,12 +26,16 @@ final class OneCore {
     core = new RaftCore(config, restored, () -> 0, 0);
   }
 
-  /** The defaults, but for news of a commit, which goes out at once. */
+  /**
+   * Returns the default options, except that a new commit index is sent without delay.
+   */
   static CoreConfig.Builder plain(long self) {
     return CoreConfig.builder(self).commitNoticeDelay(Duration.ZERO);
   }
 
-  /** Node 1 of a group of {@code voters}, new. */
+  /**
+   * Creates node 1 of a new group with the given voters.
+   */
   static OneCore of(long... voters) {
     return of(Membership.of(voters));
   }
@@ -72,7 +75,9 @@ final class OneCore {
         term, first, new Payload.Commands(count, ByteBuffer.allocate(10 * count)));
   }
 
-  /** Leader of term 1 by the vote of all others, with its first entry durable, uncommitted. */
+  /**
+   * Makes this node the leader of the next term. Its no-op entry is durable, but no follower has acknowledged it.
+   */
   OneCore elected() {
     tick(ELECTION);
     long term = core.status().hardState().term() + 1;
@@ -118,13 +123,17 @@ final class OneCore {
     return this;
   }
 
-  /** Node {@code from} acknowledges, in the term of now, from its first start. */
+  /**
+   * Delivers an acknowledgement from a follower, in the current term and with boot number 1.
+   */
   OneCore ack(long from, long index) {
     return receive(
         from, new Message.AppendAck(term(), index, Math.min(index, status().commitIndex()), 1));
   }
 
-  /** A leader that knows nothing of this node's boot sends batches. */
+  /**
+   * Delivers batches from a leader that has not recorded this node's boot number.
+   */
   OneCore append(
       long from, long term, long previous, long previousTerm, long commit, EntryBatch... batches) {
     return receive(
@@ -151,13 +160,17 @@ final class OneCore {
     return step(new Input.EndOfTurn());
   }
 
-  /** Time passes, and then it ticks. */
+  /**
+   * Advances the clock and delivers a tick.
+   */
   OneCore tick(Duration passed) {
     now += passed.toNanos();
     return step(new Input.Tick());
   }
 
-  /** Time passes, and nobody says so. */
+  /**
+   * Advances the clock without a tick.
+   */
   OneCore pass(Duration passed) {
     now += passed.toNanos();
     return this;
@@ -171,10 +184,16 @@ final class OneCore {
     return persist(effects.written());
   }
 
+  /**
+   * Returns and clears the recorded effects, in the notation of {@link RecordingEffects}.
+   */
   List<String> take() {
     return effects.take();
   }
 
+  /**
+   * Discards the recorded effects.
+   */
   OneCore forget() {
     effects.take();
     return this;

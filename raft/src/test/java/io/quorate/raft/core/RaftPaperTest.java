@@ -14,9 +14,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * What Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended
- * version, 2014), says of each role; names begin with the section. Where pre-vote comes before an
- * election, it is part of the test.
+ * Tests the rules in Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended version, 2014). Each test name begins with the section. Elections include the pre-vote phase.
  */
 class RaftPaperTest {
   private static final Duration ELECTION = OneCore.ELECTION;
@@ -32,7 +30,7 @@ class RaftPaperTest {
   }
 
   @Test
-  void section_5_1_a_stale_leader_or_candidate_becomes_a_follower_by_any_higher_term() {
+  void section_5_1_a_leader_or_candidate_steps_down_on_a_higher_term() {
     for (OneCore node : List.of(OneCore.of(1, 2, 3).ready(), candidate(1, 2, 3))) {
       node.receive(2, new Message.Heartbeat(5, 1, 0));
       assertThat(node.status().role()).isEqualTo(Role.FOLLOWER);
@@ -42,7 +40,7 @@ class RaftPaperTest {
   }
 
   @Test
-  void section_5_1_what_is_of_a_past_term_changes_nothing() {
+  void section_5_1_messages_from_a_stale_term_change_nothing() {
     OneCore node = OneCore.withLog(new HardState(4, 0), 4).forget();
 
     node.append(2, 3, 0, 0, 1, OneCore.batch(3, 1, 1)).receive(3, new Message.VoteReply(3, true));
@@ -104,7 +102,7 @@ class RaftPaperTest {
   }
 
   @Test
-  void section_5_2_a_vote_that_comes_twice_counts_once() {
+  void section_5_2_a_duplicate_vote_counts_once() {
     OneCore node = candidate(1, 2, 3, 4, 5);
 
     node.receive(2, new Message.VoteReply(1, true)).receive(2, new Message.VoteReply(1, true));
@@ -158,7 +156,7 @@ class RaftPaperTest {
   }
 
   @Test
-  void section_5_3_a_leader_commits_what_a_majority_has_and_tells_it() {
+  void section_5_3_a_leader_commits_an_entry_that_a_majority_stores() {
     for (int voters = 1; voters <= 5; voters++) {
       long[] ids = LongStream.rangeClosed(1, voters).toArray();
       for (int acks = 0; acks < voters; acks++) {
@@ -217,7 +215,7 @@ class RaftPaperTest {
   }
 
   @Test
-  void section_5_3_a_follower_drops_what_conflicts_and_appends_what_is_new() {
+  void section_5_3_a_follower_truncates_conflicting_entries_and_appends_new_ones() {
     record Case(long previous, long previousTerm, List<EntryBatch> sent, List<Long> terms) {}
     for (Case each :
         List.of(
@@ -237,11 +235,13 @@ class RaftPaperTest {
     }
   }
 
-  private static boolean isAlike(OneCore follower) {
+  private static boolean matchesLeader(OneCore follower) {
     return follower.status().lastIndex() == 11 && follower.core.termAt(11) == 8;
   }
 
-  /** Figure 7: followers may lack entries, have extra ones, or both; the leader makes all alike. */
+  /**
+   * Figure 7: followers may lack entries, have extra ones, or both; the leader repairs their logs.
+   */
   @Test
   void section_5_3_a_new_leader_brings_every_log_of_figure_7_into_line_with_its_own() {
     long[] leaders = {1, 1, 1, 4, 4, 5, 5, 6, 6, 6};
@@ -256,7 +256,7 @@ class RaftPaperTest {
       OneCore leader = OneCore.withLog(new HardState(7, 0), leaders).elected().endTurn();
       OneCore follower = OneCore.withLog(new HardState(7, 0), terms);
       long next = leader.follower(2).next();
-      for (int i = 0; i < 5 && !isAlike(follower); i++) {
+      for (int i = 0; i < 5 && !matchesLeader(follower); i++) {
         List<EntryBatch> batches = new ArrayList<>();
         for (long at = next; at <= 11; at++) {
           batches.add(OneCore.batch(leader.core.termAt(at), at, 1));
@@ -285,18 +285,18 @@ class RaftPaperTest {
   }
 
   @Test
-  void section_5_4_1_a_voter_refuses_a_candidate_with_less_in_its_log() {
-    record Ask(long[] own, long lastIndex, long lastTerm, boolean granted) {}
-    for (Ask each :
+  void section_5_4_1_a_voter_rejects_a_candidate_whose_log_is_less_up_to_date() {
+    record VoteCase(long[] own, long lastIndex, long lastTerm, boolean granted) {}
+    for (VoteCase each :
         List.of(
-            new Ask(new long[] {1}, 1, 1, true),
-            new Ask(new long[] {1}, 1, 2, true),
-            new Ask(new long[] {1, 1}, 1, 1, false),
-            new Ask(new long[] {1}, 2, 1, true),
-            new Ask(new long[] {1, 1}, 1, 2, true),
-            new Ask(new long[] {2}, 1, 1, false),
-            new Ask(new long[] {2}, 2, 1, false),
-            new Ask(new long[] {1, 2}, 1, 1, false))) {
+            new VoteCase(new long[] {1}, 1, 1, true),
+            new VoteCase(new long[] {1}, 1, 2, true),
+            new VoteCase(new long[] {1, 1}, 1, 1, false),
+            new VoteCase(new long[] {1}, 2, 1, true),
+            new VoteCase(new long[] {1, 1}, 1, 2, true),
+            new VoteCase(new long[] {2}, 1, 1, false),
+            new VoteCase(new long[] {2}, 2, 1, false),
+            new VoteCase(new long[] {1, 2}, 1, 1, false))) {
       OneCore node = OneCore.withLog(new HardState(2, 0), each.own);
       node.receive(2, new Message.RequestVote(3, each.lastIndex, each.lastTerm, false))
           .persistAll();
@@ -307,7 +307,7 @@ class RaftPaperTest {
   }
 
   @Test
-  void section_5_4_2_only_entries_of_the_own_term_are_committed_by_counting() {
+  void section_5_4_2_only_entries_of_the_current_term_commit_by_counting_replicas() {
     for (long acked = 1; acked <= 3; acked++) {
       OneCore leader = OneCore.withLog(new HardState(2, 0), 1, 2).elected().endTurn();
       leader.ack(2, acked);

@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reads that see all that was committed before they were asked for. */
+/**
+ * Tests linearizable reads with ReadIndex and with leases (thesis §6.4).
+ */
 class ReadTest {
   private static final Duration MS = Duration.ofMillis(1);
 
@@ -16,7 +18,7 @@ class ReadTest {
     return OneCore.with(Membership.of(1, 2, 3), config -> config.leases(CoreConfig.Leases.ON));
   }
 
-  private static OneCore beat(OneCore leader, long from, long round) {
+  private static OneCore ackHeartbeat(OneCore leader, long from, long round) {
     return leader.receive(from, new Message.HeartbeatAck(leader.term(), round, 0));
   }
 
@@ -30,32 +32,32 @@ class ReadTest {
             "to 2: Heartbeat[term=1, round=2, priority=0]",
             "to 3: Heartbeat[term=1, round=2, priority=0]");
     leader.read(9).endTurn().forget();
-    beat(leader, 2, 2);
+    ackHeartbeat(leader, 2, 2);
     assertThat(leader.take()).containsExactly("read 7 at 1", "read 8 at 1");
-    beat(leader, 3, 3);
+    ackHeartbeat(leader, 3, 3);
     assertThat(leader.take()).containsExactly("read 9 at 1");
   }
 
   @Test
-  void an_answer_to_an_earlier_heartbeat_confirms_no_read() {
+  void a_response_to_an_earlier_heartbeat_does_not_confirm_a_read() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.read(7).endTurn().forget();
 
-    beat(leader, 2, 1);
-    beat(leader, 3, 1);
+    ackHeartbeat(leader, 2, 1);
+    ackHeartbeat(leader, 3, 1);
     leader.ack(2, 1).ack(3, 1).endTurn();
     assertThat(leader.take()).isEmpty();
   }
 
   @Test
-  void one_node_of_five_is_no_quorum() {
+  void duplicate_responses_from_one_follower_do_not_form_a_quorum() {
     OneCore leader = OneCore.of(1, 2, 3, 4, 5).ready();
     leader.read(7).endTurn().forget();
 
-    beat(leader, 2, 2);
-    beat(leader, 2, 2);
+    ackHeartbeat(leader, 2, 2);
+    ackHeartbeat(leader, 2, 2);
     assertThat(leader.take()).isEmpty();
-    beat(leader, 3, 2);
+    ackHeartbeat(leader, 3, 2);
     assertThat(leader.take()).containsExactly("read 7 at 1");
   }
 
@@ -66,21 +68,21 @@ class ReadTest {
 
     leader.read(7).endTurn();
     leader.propose(1).persistAll().endTurn().ack(2, 3).forget();
-    beat(leader, 3, 2);
+    ackHeartbeat(leader, 3, 2);
     assertThat(leader.take()).containsExactly("read 7 at 2");
   }
 
   @Test
-  void nothing_is_read_before_an_entry_of_the_own_term_is_committed() {
+  void reads_wait_until_an_entry_of_the_current_term_is_committed() {
     OneCore leader = OneCore.of(1, 2, 3).elected().endTurn();
 
     leader.read(7).endTurn().forget();
-    beat(leader, 2, 1);
-    beat(leader, 3, 1);
+    ackHeartbeat(leader, 2, 1);
+    ackHeartbeat(leader, 3, 1);
     assertThat(leader.take()).isEmpty();
     leader.ack(2, 1).forget().endTurn();
     assertThat(leader.take()).contains("to 2: Heartbeat[term=1, round=2, priority=0]");
-    beat(leader, 2, 2);
+    ackHeartbeat(leader, 2, 2);
     assertThat(leader.take()).containsExactly("read 7 at 1");
   }
 
@@ -90,7 +92,7 @@ class ReadTest {
     node.read(7).endTurn().read(8).forget();
 
     node.receive(2, new Message.Heartbeat(2, 1, 0)).persistAll().forget();
-    beat(node, 2, 2);
+    ackHeartbeat(node, 2, 2);
     assertThat(node.take()).isEmpty();
     node.endTurn();
     assertThat(node.take()).containsExactly("to 2: ReadIndex[term=2, request=1]");
@@ -112,7 +114,7 @@ class ReadTest {
   }
 
   @Test
-  void a_question_that_is_lost_is_asked_again() {
+  void a_lost_read_index_request_is_resent() {
     OneCore node = OneCore.of(1, 2, 3);
     node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll();
     node.read(7).endTurn().forget();
@@ -127,9 +129,11 @@ class ReadTest {
     assertThat(node.take()).isEmpty();
   }
 
-  /** Each answer comes after the question was asked again. */
+  /**
+   * Each response arrives only after its request has been resent.
+   */
   @Test
-  void a_follower_reads_although_its_leader_is_far_away() {
+  void follower_reads_complete_when_latency_exceeds_the_retry_interval() {
     OneCore node = OneCore.of(1, 2, 3);
     node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll();
     node.read(7).endTurn().pass(MS.multipliedBy(60)).read(8).endTurn().forget();
@@ -144,7 +148,7 @@ class ReadTest {
   }
 
   @Test
-  void an_answer_of_an_earlier_term_is_not_believed() {
+  void a_read_index_from_an_earlier_term_is_ignored() {
     OneCore node = OneCore.of(1, 2, 3);
     node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll();
     node.read(7).endTurn();
@@ -159,12 +163,12 @@ class ReadTest {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
     leader.receive(2, new Message.ReadIndex(1, 41)).endTurn().forget();
-    beat(leader, 3, 2);
+    ackHeartbeat(leader, 3, 2);
     assertThat(leader.take()).containsExactly("to 2: ReadIndexReply[term=1, request=41, index=1]");
   }
 
   @Test
-  void news_of_a_commit_does_not_wait_where_a_follower_reads() {
+  void a_follower_read_bypasses_the_commit_notice_delay() {
     OneCore leader =
         OneCore.with(Membership.of(1, 2, 3), config -> config.commitNoticeDelay(MS.multipliedBy(9)))
             .ready();
@@ -172,7 +176,7 @@ class ReadTest {
     leader.ack(2, 2).endTurn().forget();
 
     leader.receive(2, new Message.ReadIndex(1, 41)).endTurn().forget();
-    beat(leader, 3, 2).endTurn();
+    ackHeartbeat(leader, 3, 2).endTurn();
     assertThat(leader.take())
         .containsExactly(
             "to 2: ReadIndexReply[term=1, request=41, index=2]",
@@ -189,14 +193,14 @@ class ReadTest {
   }
 
   @Test
-  void too_many_reads_are_refused_and_answered_ones_make_room() {
+  void reads_beyond_the_limit_are_rejected_until_earlier_ones_complete() {
     OneCore leader = OneCore.with(Membership.of(1, 2, 3), config -> config.readsMax(2)).ready();
 
     leader.read(1).read(2).read(3);
     assertThat(leader.take()).containsExactly("read 3 refused TOO_MANY_READS");
     leader.endTurn().read(4);
     assertThat(leader.take()).contains("read 4 refused TOO_MANY_READS");
-    beat(leader, 2, 2);
+    ackHeartbeat(leader, 2, 2);
     leader.forget().read(5);
     assertThat(leader.take()).isEmpty();
   }
@@ -205,7 +209,7 @@ class ReadTest {
   void with_a_lease_a_read_costs_no_message() {
     OneCore leader = leasing().ready();
     leader.tick(OneCore.HEARTBEAT);
-    beat(leader, 2, 2).forget();
+    ackHeartbeat(leader, 2, 2).forget();
 
     leader.read(7).endTurn();
     assertThat(leader.take()).containsExactly("read 7 at 1");
@@ -215,7 +219,7 @@ class ReadTest {
   void without_leases_every_read_costs_a_round() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.tick(OneCore.HEARTBEAT);
-    beat(leader, 2, 2).forget();
+    ackHeartbeat(leader, 2, 2).forget();
 
     leader.read(7).endTurn();
     assertThat(leader.take()).contains("to 2: Heartbeat[term=1, round=3, priority=0]");
@@ -226,7 +230,7 @@ class ReadTest {
     OneCore leader = leasing().ready();
     leader.tick(OneCore.HEARTBEAT);
     leader.pass(Duration.ofMillis(300));
-    beat(leader, 2, 2).forget();
+    ackHeartbeat(leader, 2, 2).forget();
 
     // 1 s / 1.05 after round 2 was sent.
     leader.pass(Duration.ofNanos(1_000_000_000L * 100 / 105 - 1).minus(Duration.ofMillis(300)));
@@ -237,13 +241,13 @@ class ReadTest {
   }
 
   @Test
-  void a_leader_that_stood_still_has_no_lease_when_it_goes_on() {
+  void a_lease_expires_while_the_leader_is_paused() {
     OneCore leader = leasing().ready();
     leader.tick(OneCore.HEARTBEAT);
-    beat(leader, 2, 2);
+    ackHeartbeat(leader, 2, 2);
 
     leader.pass(Duration.ofSeconds(5));
-    beat(leader, 3, 2).forget();
+    ackHeartbeat(leader, 3, 2).forget();
     leader.read(7).endTurn();
     assertThat(leader.take())
         .contains("to 2: Heartbeat[term=1, round=3, priority=0]")
@@ -251,29 +255,29 @@ class ReadTest {
   }
 
   @Test
-  void a_leader_that_told_another_to_take_over_has_no_lease_for_the_rest_of_its_term() {
+  void a_leadership_transfer_revokes_the_lease_for_the_rest_of_the_term() {
     OneCore leader = leasing().ready();
     leader.tick(OneCore.HEARTBEAT);
-    beat(leader, 2, 2);
+    ackHeartbeat(leader, 2, 2);
     leader.transfer(2).forget();
 
     leader.read(7).endTurn();
     assertThat(leader.take()).contains("to 2: Heartbeat[term=1, round=3, priority=0]");
-    beat(leader, 2, 3);
+    ackHeartbeat(leader, 2, 3);
     assertThat(leader.take()).containsExactly("read 7 at 1");
     for (int round = 4; round < 20; round++) {
       leader.tick(OneCore.HEARTBEAT);
-      beat(leader, 2, round);
-      beat(leader, 3, round);
+      ackHeartbeat(leader, 2, round);
+      ackHeartbeat(leader, 3, round);
     }
     leader.forget().read(8).endTurn();
     assertThat(leader.take()).doesNotContain("read 8 at 1");
   }
 
   @Test
-  void a_lease_needs_something_of_the_own_term_as_well() {
+  void lease_reads_also_wait_for_a_commit_in_the_current_term() {
     OneCore leader = leasing().elected().endTurn();
-    beat(leader, 2, 1).forget();
+    ackHeartbeat(leader, 2, 1).forget();
 
     leader.read(7).endTurn();
     assertThat(leader.take()).doesNotContain("read 7 at 0");
@@ -282,7 +286,7 @@ class ReadTest {
   }
 
   @Test
-  void a_leader_without_followers_steps_down_however_much_is_read() {
+  void an_isolated_leader_steps_down_under_continuous_reads() {
     CoreCluster group = CoreCluster.of(3).elect(1);
     group.isolate(1);
 
@@ -291,25 +295,25 @@ class ReadTest {
       group.advance(Duration.ofMillis(50));
     }
     assertThat(group.node(1).core().isLeader()).isFalse();
-    assertThat(group.node(1).told).isEmpty();
+    assertThat(group.node(1).events).isEmpty();
   }
 
   @Test
-  void the_quorum_counts_that_was_asked_not_the_one_of_an_earlier_configuration() {
+  void a_read_needs_a_quorum_of_the_current_configuration() {
     CoreCluster group = CoreCluster.of(3).elect(1);
     group.change(1, new MembershipChange.Remove(3)).settle();
     group.isolate(2);
 
     group.node(1).step(new Input.Read(7));
     group.settle();
-    assertThat(group.node(1).told).isEmpty();
+    assertThat(group.node(1).events).isEmpty();
     group.heal();
     group.advance(Duration.ofMillis(200));
-    assertThat(group.node(1).told).isEqualTo(List.of("read 7 at 3"));
+    assertThat(group.node(1).events).isEqualTo(List.of("read 7 at 3"));
   }
 
   @Test
-  void an_answer_to_a_question_of_an_earlier_start_answers_no_later_one() {
+  void a_response_from_before_a_restart_does_not_confirm_a_new_read() {
     OneCore before = OneCore.withLog(c -> c, new HardState(2, 0), 1, false, 1, 2).forget();
     before.receive(2, new Message.Heartbeat(2, 1, 0)).read(7).endTurn();
     assertThat(before.take()).contains("to 2: ReadIndex[term=2, request=1]");

@@ -11,7 +11,9 @@ import io.quorate.raft.quorum.NodeIds;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Who belongs to the group, from which entry on, and until when. */
+/**
+ * Tests membership changes: joint consensus, learners and removal of the leader.
+ */
 class ReconfigurationTest {
   private static final MembershipChange ADD_4 = new MembershipChange.AddVoter(4);
   private static final MembershipChange LEARN_4 = new MembershipChange.AddLearner(4);
@@ -21,14 +23,16 @@ class ReconfigurationTest {
     return new MembershipChange.Remove(node);
   }
 
-  /** A leader of three whose learner 4 has answered. */
+  /**
+   * Returns the leader of three voters, with node 4 as an up-to-date learner.
+   */
   private static OneCore withLearner() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     return leader.change(LEARN_4).endTurn().persistAll().ack(2, 2).ack(4, 2).endTurn().forget();
   }
 
   @Test
-  void a_change_of_voters_counts_in_both_halves_from_the_moment_it_is_appended() {
+  void a_joint_configuration_needs_both_majorities_as_soon_as_it_is_appended() {
     OneCore leader = withLearner();
 
     leader.change(ADD_4);
@@ -43,7 +47,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void a_new_voter_that_never_answers_does_not_count() {
+  void an_unresponsive_new_voter_does_not_count_toward_the_quorum() {
     OneCore leader = OneCore.of(1).ready();
 
     leader.change(ADD_4);
@@ -54,7 +58,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void voters_leave_only_when_those_that_replace_them_are_there() {
+  void voters_are_removed_only_after_their_replacements_are_promoted() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
     leader.change(ADD_4, remove(3));
@@ -69,7 +73,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void a_replacement_that_waits_can_be_asked_for_again() {
+  void a_pending_replacement_can_be_requested_again() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.change(ADD_4, remove(3)).endTurn().persistAll().ack(2, 2).endTurn().forget();
 
@@ -82,7 +86,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void a_transition_ends_by_itself_once_it_is_committed() {
+  void joint_consensus_ends_automatically_once_it_is_committed() {
     OneCore leader = withLearner();
     leader.change(ADD_4).endTurn().persistAll().ack(4, 3).forget();
 
@@ -93,7 +97,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void a_learner_comes_in_without_a_transition() {
+  void a_learner_is_added_without_joint_consensus() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
     leader.change(LEARN_4);
@@ -101,7 +105,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void one_change_at_a_time_until_it_is_committed_and_over() {
+  void a_change_is_rejected_while_another_is_in_progress() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.change(LEARN_4).forget();
 
@@ -121,7 +125,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void no_change_before_something_of_the_own_term_is_committed() {
+  void a_change_is_rejected_until_an_entry_of_the_current_term_is_committed() {
     OneCore leader = OneCore.of(1, 2, 3).elected();
 
     leader.change(LEARN_4);
@@ -129,7 +133,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void changes_that_change_nothing_or_leave_nobody_are_refused() {
+  void changes_that_have_no_effect_or_leave_no_voter_are_rejected() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
     leader.change(remove(9));
@@ -145,7 +149,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void a_follower_goes_by_a_configuration_as_soon_as_it_is_appended_and_back_when_truncated() {
+  void a_configuration_takes_effect_on_append_and_is_reverted_on_truncation() {
     OneCore node = OneCore.of(1, 2, 3);
     Membership wider = Membership.of(NodeIds.of(1, 2, 3), NodeIds.of(4));
 
@@ -157,7 +161,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void who_was_added_by_a_truncated_entry_gets_nothing_from_the_next_leader() {
+  void an_uncommitted_change_is_reverted_by_the_next_leader() {
     CoreCluster group = CoreCluster.of(3).elect(1);
     group.isolate(1);
     group.change(1, LEARN_4).settle();
@@ -172,7 +176,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void a_leader_that_is_removed_counts_itself_no_more_hands_over_and_steps_down() {
+  void a_removed_leader_excludes_itself_from_the_quorum_and_transfers_leadership() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.change(remove(1)).endTurn().persistAll().ack(2, 2).ack(3, 2).forget();
     assertThat(leader.status().membership()).hasToString("voters=(2 3)");
@@ -194,7 +198,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void a_voter_on_its_way_out_campaigns_until_that_is_committed() {
+  void a_voter_may_campaign_until_its_removal_is_committed() {
     OneCore node = OneCore.of(1, 2, 3);
     Payload without = new Payload.Configuration(Membership.of(2, 3));
     node.append(2, 1, 0, 0, 0, new EntryBatch(1, 1, without)).persistAll();
@@ -208,7 +212,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void a_group_whose_leader_is_removed_has_another_one_at_once() {
+  void a_removed_leader_is_replaced_without_an_election_timeout() {
     CoreCluster group = CoreCluster.of(3).elect(1);
 
     group.change(1, remove(1)).settle();
@@ -247,7 +251,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void nobody_is_made_a_voter_while_leadership_is_handed_over() {
+  void no_learner_is_promoted_during_a_leadership_transfer() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.change(JOIN_4).endTurn().persistAll().ack(2, 2).ack(3, 2).forget();
 
@@ -258,7 +262,7 @@ class ReconfigurationTest {
   }
 
   @Test
-  void a_new_leader_ends_the_transition_that_the_old_one_began() {
+  void a_new_leader_completes_the_joint_consensus_of_its_predecessor() {
     CoreCluster group = CoreCluster.of(3).elect(1);
     group.add(4, SnapshotMark.beginning(Membership.NONE));
     group.change(1, LEARN_4).settle();
@@ -274,11 +278,11 @@ class ReconfigurationTest {
 
     group.advance(Duration.ofSeconds(4));
     assertThat(group.leader()).isNotNull();
-    assertThat(group.leading().status().membership()).isEqualTo(Membership.of(1, 2, 3, 4));
+    assertThat(group.requireLeader().status().membership()).isEqualTo(Membership.of(1, 2, 3, 4));
   }
 
   @Test
-  void a_voter_that_becomes_a_learner_keeps_its_vote_until_the_transition_is_over() {
+  void a_demoted_voter_keeps_its_vote_until_joint_consensus_ends() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
     leader.change(new MembershipChange.AddLearner(3));
@@ -307,7 +311,7 @@ class ReconfigurationTest {
         .settle();
     group.advance(Duration.ofSeconds(3));
     assertThat(group.leader()).isNotNull();
-    assertThat(group.leading().id()).isGreaterThan(3);
-    assertThat(group.leading().status().membership()).isEqualTo(Membership.of(4, 5, 6));
+    assertThat(group.requireLeader().id()).isGreaterThan(3);
+    assertThat(group.requireLeader().status().membership()).isEqualTo(Membership.of(4, 5, 6));
   }
 }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a core wants done, one line of text each, in order.
+ * Records the effects of a core in order, one line of text each. {@code #n} is the number of a write, and {@code 1/5} is the entry of term 1 at index 5. In an append, "behind" introduces the preceding entry, and "nothing" means that it carries no entries.
  *
  * <pre>
  *   #1 term 1 vote 2          #2 append 1/5..7        #3 truncate from 5    #4 install 1/10
@@ -20,14 +20,18 @@ final class RecordingEffects implements Effects {
   private final List<String> lines = new ArrayList<>();
   private long written;
 
-  /** All since the last call. */
+  /**
+   * Returns and clears the recorded effects.
+   */
   List<String> take() {
     List<String> taken = List.copyOf(lines);
     lines.clear();
     return taken;
   }
 
-  /** The number of the last write that was asked for. */
+  /**
+   * Returns the number of the last write that was issued.
+   */
   long written() {
     return written;
   }
@@ -44,7 +48,9 @@ final class RecordingEffects implements Effects {
     written = write;
   }
 
-  /** As {@code 1/5}, {@code 1/5..7}, {@code 1/5 new term} or {@code 1/5 voters=(1 2)}. */
+  /**
+   * Formats a batch as {@code 1/5}, {@code 1/5..7}, {@code 1/5 new term} or {@code 1/5 voters=(1 2)}.
+   */
   static String text(EntryBatch batch) {
     String place =
         batch.term()

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** How entries reach followers: batching, windows, probes, losses. */
+/**
+ * Tests log replication: batching, flow control, probing and message loss.
+ */
 class ReplicationTest {
   private static OneCore leader(UnaryOperator<CoreConfig.Builder> options) {
     return OneCore.with(Membership.of(1, 2, 3), options).ready();
@@ -24,7 +26,7 @@ class ReplicationTest {
   }
 
   @Test
-  void what_is_proposed_in_a_turn_goes_out_in_one_message_to_each_follower() {
+  void the_proposals_of_a_turn_are_sent_in_one_message_per_follower() {
     OneCore leader = leader();
 
     leader.propose(2).propose(1).propose(3);
@@ -56,7 +58,7 @@ class ReplicationTest {
   }
 
   @Test
-  void the_window_bounds_the_bytes_that_are_under_way() {
+  void the_window_limits_the_bytes_in_flight() {
     OneCore leader = leader(config -> config.messageBytesMax(42).inflightBytesMax(84));
 
     leader.propose(1).propose(1).propose(1).endTurn();
@@ -69,7 +71,7 @@ class ReplicationTest {
   }
 
   @Test
-  void the_window_bounds_the_messages_that_are_under_way() {
+  void the_window_limits_the_messages_in_flight() {
     OneCore leader = leader(config -> config.inflightMessagesMax(2));
 
     leader.propose(1).endTurn().propose(1).endTurn().forget();
@@ -81,7 +83,7 @@ class ReplicationTest {
   }
 
   @Test
-  void a_new_leader_probes_with_one_message_and_then_sends_ahead() {
+  void a_new_leader_probes_with_one_message_and_then_pipelines() {
     OneCore leader = OneCore.of(1, 2, 3).elected().endTurn().forget();
 
     leader.propose(1).endTurn();
@@ -96,7 +98,7 @@ class ReplicationTest {
   }
 
   @Test
-  void news_of_a_commit_goes_out_at_the_end_of_the_turn() {
+  void a_new_commit_index_is_sent_at_the_end_of_the_turn() {
     OneCore leader = leader();
     leader.propose(1).persistAll().endTurn().forget();
 
@@ -112,7 +114,7 @@ class ReplicationTest {
   }
 
   @Test
-  void news_of_a_commit_may_wait_for_entries_to_ride_with() {
+  void a_new_commit_index_is_delayed_to_piggyback_on_entries() {
     OneCore leader = leader(config -> config.commitNoticeDelay(Duration.ofMillis(10)));
     leader.pass(Duration.ofMillis(10)).propose(1).persistAll().endTurn();
     leader.ack(2, 2).forget().endTurn();
@@ -130,7 +132,7 @@ class ReplicationTest {
   }
 
   @Test
-  void news_of_commits_rides_with_entries_for_as_long_as_they_follow_each_other() {
+  void the_commit_index_is_piggybacked_while_appends_keep_arriving() {
     Duration pause = Duration.ofMillis(4);
     OneCore leader = leader(config -> config.commitNoticeDelay(Duration.ofMillis(10)));
     leader.pass(Duration.ofSeconds(1)).propose(1).persistAll().endTurn();
@@ -147,7 +149,7 @@ class ReplicationTest {
   }
 
   @Test
-  void a_commit_after_a_pause_is_told_at_once() {
+  void the_commit_index_is_sent_immediately_after_an_idle_period() {
     OneCore leader = leader(config -> config.commitNoticeDelay(Duration.ofMillis(10)));
     for (int last = 2; last < 9; last++) {
       leader.pass(Duration.ofMillis(11)).propose(1).persistAll().endTurn();
@@ -157,7 +159,7 @@ class ReplicationTest {
   }
 
   @Test
-  void a_refusal_is_answered_by_a_probe_where_the_logs_may_agree() {
+  void a_rejection_triggers_a_probe_at_the_last_possible_match() {
     OneCore leader = OneCore.withLog(new HardState(7, 0), 1, 1, 4, 4, 5, 6, 6).elected().endTurn();
 
     leader.forget().receive(2, new Message.AppendReject(8, 7, 5, 4, 1)).endTurn();
@@ -169,7 +171,7 @@ class ReplicationTest {
   }
 
   @Test
-  void a_refusal_that_is_not_about_the_last_probe_changes_nothing() {
+  void a_stale_rejection_is_ignored() {
     OneCore leader = OneCore.withLog(new HardState(7, 0), 1, 1, 4).elected().endTurn().forget();
 
     leader.receive(2, new Message.AppendReject(8, 2, 1, 1, 1)).endTurn();
@@ -178,7 +180,7 @@ class ReplicationTest {
   }
 
   @Test
-  void logs_that_differ_in_a_hundred_places_agree_after_a_few_messages() {
+  void rejection_hints_skip_many_conflicting_entries_in_a_few_probes() {
     long[] terms = new long[101];
     for (int i = 0; i < 100; i++) {
       terms[i] = i < 50 ? 1 : 2;
@@ -186,7 +188,8 @@ class ReplicationTest {
     terms[100] = 9;
     OneCore leader = OneCore.withLog(new HardState(9, 0), terms).elected().endTurn().forget();
 
-    // The follower has 1..50 of term 1 as well, then fifty of terms 3 to 8 that nobody else has.
+    // The follower shares entries 1..50 of term 1, followed by conflicting entries of terms 3 to
+    // 8.
     leader.receive(2, new Message.AppendReject(10, 101, 101, 8, 1)).endTurn();
     assertThat(entries(leader))
         .containsExactly("to 2: entries 101..102 behind 2/100, term 10, commit 0, boot 1");
@@ -232,7 +235,7 @@ class ReplicationTest {
   }
 
   @Test
-  void a_heartbeat_that_is_answered_moves_no_match() {
+  void a_heartbeat_response_does_not_advance_the_match_index() {
     OneCore leader = OneCore.of(1, 2, 3).elected().endTurn();
     leader.propose(1).persistAll().endTurn().forget();
 
@@ -244,7 +247,7 @@ class ReplicationTest {
   }
 
   @Test
-  void acknowledgements_that_come_late_or_twice_or_out_of_order_count_once() {
+  void duplicate_and_reordered_acknowledgements_have_no_effect() {
     OneCore leader = leader();
     leader.propose(1).propose(1).persistAll().endTurn().forget();
 
@@ -269,7 +272,7 @@ class ReplicationTest {
   }
 
   @Test
-  void too_much_that_is_not_agreed_on_is_refused_but_for_one_proposal() {
+  void only_a_single_proposal_may_exceed_the_limit_on_uncommitted_bytes() {
     OneCore leader = leader(config -> config.uncommittedBytesMax(100));
 
     leader.propose(20);
@@ -283,7 +286,7 @@ class ReplicationTest {
   }
 
   @Test
-  void who_does_not_lead_refuses_proposals() {
+  void a_follower_rejects_proposals() {
     OneCore node = OneCore.of(1, 2, 3).forget();
 
     node.propose(1);
@@ -291,7 +294,7 @@ class ReplicationTest {
   }
 
   @Test
-  void a_probe_is_repeated_only_after_a_heartbeat_sent_behind_it() {
+  void a_probe_is_resent_only_after_a_response_to_a_later_heartbeat() {
     OneCore leader = OneCore.of(1, 2, 3).elected().endTurn().forget();
 
     leader.receive(2, new Message.HeartbeatAck(1, 1, 0)).endTurn();

@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** What leaves the log, and what comes in its place. */
+/**
+ * Tests log compaction, and the sending and installation of snapshots.
+ */
 class SnapshotTest {
   private static final Membership GROUP = Membership.of(1, 2, 3);
 
@@ -30,13 +32,13 @@ class SnapshotTest {
     return leader.persistAll().endTurn().ack(2, last).forget();
   }
 
-  private static OneCore bare(int last) {
+  private static OneCore withoutRetention(int last) {
     return leader(last, config -> config.retainBytesMax(0));
   }
 
   @Test
-  void all_that_a_snapshot_has_may_leave_where_nothing_is_retained() {
-    OneCore leader = bare(5);
+  void without_retention_the_log_is_compacted_up_to_the_snapshot() {
+    OneCore leader = withoutRetention(5);
 
     leader.step(new Input.SnapshotTaken(mark(4, 1)));
     assertThat(leader.take()).containsExactly("compact to 4");
@@ -45,8 +47,8 @@ class SnapshotTest {
   }
 
   @Test
-  void a_snapshot_older_than_the_last_or_of_what_is_not_applied_changes_nothing() {
-    OneCore leader = bare(5);
+  void a_snapshot_that_is_stale_or_beyond_the_applied_index_is_ignored() {
+    OneCore leader = withoutRetention(5);
     leader.step(new Input.SnapshotTaken(mark(3, 1))).forget();
     leader.propose(1);
 
@@ -58,8 +60,8 @@ class SnapshotTest {
   }
 
   @Test
-  void what_a_follower_that_is_heard_of_still_wants_is_kept_up_to_the_bound() {
-    // 42 bytes an entry: the bound holds ten, an eighth of it holds one.
+  void entries_that_an_active_follower_needs_are_retained_up_to_the_limit() {
+    // With 42 bytes per entry, the retention limit is ten entries and the minimum tail is one.
     OneCore leader = leader(20, config -> config.retainBytesMax(420));
     leader.ack(3, 15);
 
@@ -71,7 +73,7 @@ class SnapshotTest {
   }
 
   @Test
-  void a_follower_that_is_away_keeps_nothing_but_the_short_tail() {
+  void no_extra_entries_are_retained_for_an_inactive_follower() {
     OneCore leader = leader(20, config -> config.retainBytesMax(420));
     leader.pass(Duration.ofMillis(999)).ack(2, 20).pass(Duration.ofMillis(1)).forget();
 
@@ -92,8 +94,8 @@ class SnapshotTest {
   }
 
   @Test
-  void a_follower_that_wants_what_is_gone_gets_a_snapshot_instead() {
-    OneCore leader = bare(5);
+  void a_follower_that_needs_compacted_entries_is_sent_a_snapshot() {
+    OneCore leader = withoutRetention(5);
     leader.step(new Input.SnapshotTaken(mark(4, 1))).forget();
 
     leader.step(new Input.Unreachable(3)).endTurn();
@@ -106,7 +108,7 @@ class SnapshotTest {
   }
 
   @Test
-  void a_refusal_from_before_what_is_left_leads_to_a_snapshot_without_another_question() {
+  void a_rejection_hint_in_the_compacted_log_triggers_a_snapshot_immediately() {
     OneCore next =
         new OneCore(
             CoreConfig.builder(1).build(),
@@ -126,8 +128,8 @@ class SnapshotTest {
   }
 
   @Test
-  void a_node_that_is_away_gets_no_snapshot_until_it_is_heard_of() {
-    OneCore leader = bare(5);
+  void an_inactive_follower_is_sent_no_snapshot_until_it_responds() {
+    OneCore leader = withoutRetention(5);
     leader.step(new Input.SnapshotTaken(mark(4, 1)));
     leader.pass(OneCore.ELECTION).ack(2, 5).step(new Input.Unreachable(3)).forget();
 
@@ -138,8 +140,8 @@ class SnapshotTest {
   }
 
   @Test
-  void an_acknowledgement_brings_a_follower_back_and_so_does_the_end_of_the_transfer() {
-    OneCore leader = bare(5);
+  void replication_resumes_once_a_snapshot_is_acknowledged_or_delivered() {
+    OneCore leader = withoutRetention(5);
     leader.step(new Input.SnapshotTaken(mark(4, 1))).step(new Input.Unreachable(3)).endTurn();
 
     leader.ack(3, 4).forget().endTurn();
@@ -148,7 +150,7 @@ class SnapshotTest {
     leader.step(new Input.SnapshotSent(3, false)).endTurn();
     assertThat(leader.follower(3).state()).isEqualTo(Progress.State.REPLICATE);
 
-    OneCore other = bare(5);
+    OneCore other = withoutRetention(5);
     other.step(new Input.SnapshotTaken(mark(4, 1))).step(new Input.Unreachable(3)).endTurn();
     other.step(new Input.SnapshotSent(3, true)).forget().endTurn();
     assertThat(other.take()).isEmpty();
@@ -158,7 +160,7 @@ class SnapshotTest {
 
   @Test
   void a_snapshot_that_did_not_arrive_is_sent_again_after_a_heartbeat() {
-    OneCore leader = bare(5);
+    OneCore leader = withoutRetention(5);
     leader.step(new Input.SnapshotTaken(mark(4, 1))).step(new Input.Unreachable(3)).endTurn();
 
     leader.step(new Input.SnapshotSent(3, false)).forget().endTurn();
@@ -170,7 +172,7 @@ class SnapshotTest {
   }
 
   @Test
-  void a_snapshot_takes_the_place_of_the_log_and_is_acknowledged_once_durable() {
+  void a_snapshot_replaces_the_log_and_is_acknowledged_once_durable() {
     OneCore node = OneCore.withLog(new HardState(1, 0), 1, 1).forget();
 
     node.receive(2, new Message.InstallSnapshot(2, mark(9, 2), 1));
@@ -188,7 +190,7 @@ class SnapshotTest {
   }
 
   @Test
-  void a_snapshot_of_what_is_committed_here_is_stale() {
+  void a_snapshot_below_the_commit_index_is_not_installed() {
     OneCore node = OneCore.withLog(new HardState(2, 0), 1, 1, 1);
     node.append(2, 2, 3, 1, 3).forget();
 
@@ -199,7 +201,7 @@ class SnapshotTest {
   }
 
   @Test
-  void a_snapshot_whose_entries_are_here_only_tells_that_they_are_committed() {
+  void a_snapshot_that_matches_the_log_only_advances_the_commit_index() {
     OneCore node = OneCore.withLog(new HardState(2, 0), 1, 1, 1).forget();
 
     node.receive(2, new Message.InstallSnapshot(2, mark(2, 1), 1));
@@ -212,7 +214,7 @@ class SnapshotTest {
   }
 
   @Test
-  void a_snapshot_brings_the_membership_of_its_entry() {
+  void installing_a_snapshot_restores_its_membership() {
     OneCore node = OneCore.of(Membership.NONE);
 
     node.receive(2, new Message.InstallSnapshot(2, mark(9, 2), 1)).persistAll();
@@ -257,9 +259,11 @@ class SnapshotTest {
     assertThat(group.node(3).status().commitIndex()).isEqualTo(6);
   }
 
-  /** Snapshot 4 is on its way to node 3. */
+  /**
+   * Returns a leader that is sending the snapshot at index 4 to node 3.
+   */
   private static OneCore sending(int last) {
-    return bare(last)
+    return withoutRetention(last)
         .step(new Input.SnapshotTaken(mark(4, 1)))
         .step(new Input.Unreachable(3))
         .endTurn();
@@ -270,7 +274,7 @@ class SnapshotTest {
   }
 
   @Test
-  void the_entries_behind_a_snapshot_are_kept_until_its_receiver_has_them() {
+  void entries_after_a_snapshot_are_retained_until_its_receiver_has_caught_up() {
     OneCore leader = sending(20);
     assertThat(baseAfter(leader, 8)).isEqualTo(4);
     assertThat(baseAfter(leader.step(new Input.SnapshotSent(3, true)), 9)).isEqualTo(4);
@@ -280,7 +284,7 @@ class SnapshotTest {
   }
 
   @Test
-  void beyond_the_bound_a_newer_snapshot_follows() {
+  void a_newer_snapshot_is_sent_if_the_catch_up_limit_is_exceeded() {
     OneCore leader = sending(4);
     Payload.Commands large = new Payload.Commands(1, ByteBuffer.allocate(4 << 20));
     for (int index = 5; index <= 260; index++) {
@@ -292,7 +296,7 @@ class SnapshotTest {
   }
 
   @Test
-  void a_leader_without_room_keeps_nothing_for_a_snapshot() {
+  void a_leader_with_a_full_disk_retains_no_entries_for_a_catch_up() {
     OneCore leader = sending(9);
     leader.core.room(false);
     assertThat(baseAfter(leader, 8)).isEqualTo(8);

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A node whose disk failed takes no part any more. */
+/**
+ * Tests that a node stops participating in the group after a disk failure.
+ */
 class StorageFailureTest {
 
   @Test
-  void a_leader_steps_down_and_refuses_what_it_is_asked() {
+  void a_leader_steps_down_and_rejects_all_requests() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.read(7).endTurn().read(8).forget();
 
@@ -27,7 +29,7 @@ class StorageFailureTest {
   }
 
   @Test
-  void what_was_held_for_the_disk_never_leaves() {
+  void messages_that_wait_for_a_failed_write_are_never_sent() {
     OneCore node = OneCore.of(1, 2, 3);
     node.append(2, 1, 0, 0, 1, OneCore.batch(1, 1, 1));
     node.receive(3, new Message.RequestVote(9, 9, 9, true)).forget();
@@ -42,13 +44,13 @@ class StorageFailureTest {
   }
 
   @Test
-  void the_others_go_on() {
+  void the_remaining_nodes_elect_a_leader_and_commit() {
     CoreCluster group = CoreCluster.of(3).elect(1);
     group.node(1).step(new Input.StorageFailed());
 
     group.advance(Duration.ofSeconds(4));
     assertThat(group.leader()).isNotNull().extracting(CoreNode::id).isNotEqualTo(1L);
-    group.propose(group.leading().id(), 1).settle();
-    assertThat(group.leading().status().commitIndex()).isEqualTo(3);
+    group.propose(group.requireLeader().id(), 1).settle();
+    assertThat(group.requireLeader().status().commitIndex()).isEqualTo(3);
   }
 }

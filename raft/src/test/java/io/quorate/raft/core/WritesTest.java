@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Writes by number, what is durable, and what is held until then. */
+/**
+ * Tests the tracking of pending writes, and of the messages that wait for them.
+ */
 class WritesTest {
   private final Writes writes = new Writes(0);
   private final RecordingEffects out = new RecordingEffects();
@@ -18,7 +20,7 @@ class WritesTest {
   }
 
   @Test
-  void what_is_durable_follows_the_writes_in_their_order() {
+  void the_durable_index_advances_in_write_order() {
     writes.append(3, 0);
     writes.append(5, 0);
     writes.hardState(0);
@@ -35,7 +37,7 @@ class WritesTest {
   }
 
   @Test
-  void an_old_write_of_the_same_index_is_not_taken_for_the_new_one() {
+  void completing_a_truncated_write_does_not_make_its_replacement_durable() {
     writes.append(5, 0);
     writes.truncate(3, 0);
     writes.append(5, 0);
@@ -49,7 +51,7 @@ class WritesTest {
   }
 
   @Test
-  void what_is_truncated_is_not_durable_from_that_moment_on() {
+  void truncation_lowers_the_durable_index_immediately() {
     writes.append(5, 0);
     writes.persisted(1, out);
 
@@ -62,7 +64,7 @@ class WritesTest {
   }
 
   @Test
-  void a_snapshot_takes_the_place_of_writes_before_it() {
+  void a_snapshot_supersedes_earlier_writes() {
     writes.append(5, 0);
     writes.append(6, 0);
     writes.persisted(1, out);
@@ -79,7 +81,7 @@ class WritesTest {
   }
 
   @Test
-  void messages_leave_in_order_once_what_they_rest_on_is_durable() {
+  void messages_are_sent_in_order_once_their_writes_are_durable() {
     writes.sendDurably(2, new Message.VoteReply(0, true), out);
     assertThat(out.take()).hasSize(1);
     writes.hardState(0);
@@ -98,7 +100,7 @@ class WritesTest {
   }
 
   @Test
-  void of_acknowledgements_that_become_due_together_the_last_is_sent() {
+  void acknowledgements_that_are_released_together_are_coalesced() {
     writes.append(1, 0);
     writes.sendDurably(2, ack(1), out);
     writes.append(2, 0);
@@ -115,7 +117,7 @@ class WritesTest {
   }
 
   @Test
-  void an_acknowledgement_is_outdone_only_by_one_for_the_same_leader_and_as_much() {
+  void an_acknowledgement_is_not_superseded_by_a_lower_index_or_another_leader() {
     writes.append(3, 0);
     writes.sendDurably(2, ack(3), out);
     writes.sendDurably(2, ack(1), out);
@@ -126,7 +128,7 @@ class WritesTest {
   }
 
   @Test
-  void the_oldest_write_says_since_when_the_disk_is_waited_for() {
+  void the_disk_wait_is_measured_from_the_oldest_pending_write() {
     assertThat(writes.oldestSince(7)).isEqualTo(7);
     writes.append(1, 10);
     writes.hardState(20);
@@ -139,7 +141,7 @@ class WritesTest {
   }
 
   @Test
-  void what_is_durable_is_what_a_disk_that_does_the_same_has_of_the_log_of_now() {
+  void the_durable_index_matches_a_model_disk_under_random_operations() {
     Seeds.check(
         200,
         random -> {

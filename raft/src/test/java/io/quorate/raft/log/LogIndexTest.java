@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Where batches lie, what leaves, and which configuration counts. */
+/**
+ * Tests batch lookup, truncation, compaction and the tracking of configurations.
+ */
 class LogIndexTest {
   private static final Membership START = Membership.of(1, 2, 3);
 
@@ -38,7 +40,7 @@ class LogIndexTest {
   }
 
   @Test
-  void an_empty_log_knows_its_beginning_and_nothing_else() {
+  void an_empty_log_contains_only_its_base_index() {
     LogIndex log = empty();
 
     assertThat(log.lastIndex()).isZero();
@@ -70,7 +72,7 @@ class LogIndexTest {
   }
 
   @Test
-  void a_message_takes_as_many_whole_batches_as_fit_and_one_in_any_case() {
+  void a_message_holds_as_many_whole_batches_as_fit_and_at_least_one() {
     LogIndex log = filled();
 
     assertThat(log.lastWithin(1, 1)).isEqualTo(2);
@@ -82,7 +84,7 @@ class LogIndexTest {
   }
 
   @Test
-  void no_limit_on_a_message_is_no_limit() {
+  void the_maximum_size_limit_does_not_overflow() {
     LogIndex log = filled();
 
     assertThat(log.lastWithin(1, Long.MAX_VALUE)).isEqualTo(7);
@@ -91,7 +93,7 @@ class LogIndexTest {
   }
 
   @Test
-  void a_tail_is_of_whole_batches_and_may_be_empty() {
+  void a_tail_consists_of_whole_batches_and_may_be_empty() {
     LogIndex log = filled();
 
     assertThat(log.firstOfTail(67)).isEqualTo(8);
@@ -104,7 +106,7 @@ class LogIndexTest {
   }
 
   @Test
-  void the_last_entry_not_above_a_term_is_found_among_all() {
+  void the_last_entry_with_at_most_a_given_term_is_found() {
     LogIndex log = filled();
 
     assertThat(log.lastNotAbove(7, 5)).isEqualTo(7);
@@ -121,7 +123,7 @@ class LogIndexTest {
   }
 
   @Test
-  void truncation_takes_whole_batches_with_the_configurations_in_them() {
+  void truncation_removes_whole_batches_and_their_configurations() {
     LogIndex log = filled();
     log.append(configuration(5, 8, 1, 2));
     log.append(configuration(5, 9, 1));
@@ -174,7 +176,7 @@ class LogIndexTest {
   }
 
   @Test
-  void what_does_not_follow_the_last_entry_is_refused() {
+  void a_batch_with_a_wrong_index_or_a_lower_term_is_rejected() {
     LogIndex log = filled();
 
     for (EntryBatch wrong :
@@ -185,7 +187,7 @@ class LogIndexTest {
   }
 
   @Test
-  void a_snapshot_takes_the_place_of_all() {
+  void a_snapshot_replaces_the_whole_log() {
     LogIndex log = filled();
     log.append(configuration(5, 8, 1));
 
@@ -199,7 +201,9 @@ class LogIndexTest {
     assertThat(log.lastWithin(21, 1)).isEqualTo(22);
   }
 
-  /** A list of batches, and nothing clever. */
+  /**
+   * A naive reference implementation, backed by a list of batches.
+   */
   private static final class Model {
     private final List<EntryBatch> batches = new ArrayList<>();
     private long baseIndex;
@@ -355,7 +359,7 @@ class LogIndexTest {
   }
 
   @Test
-  void a_log_answers_as_a_list_of_batches_would() {
+  void the_index_matches_a_list_model_under_random_operations() {
     Seeds.check(
         300,
         random -> {

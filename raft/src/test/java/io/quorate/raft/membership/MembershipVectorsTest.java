@@ -11,10 +11,12 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What etcd's raft library expects of changes to a configuration. */
+/**
+ * Runs the configuration change test vectors of etcd's raft library.
+ */
 @Tag("integration")
 class MembershipVectorsTest {
-  private static final Map<MembershipException.Rule, String> ETCD_SAYS =
+  private static final Map<MembershipException.Rule, String> ETCD_ERRORS =
       Map.of(
           MembershipException.Rule.NOT_JOINT, "can't leave a non-joint config",
           MembershipException.Rule.NO_VOTERS_YET, "can't make a zero-voter config joint",
@@ -22,21 +24,23 @@ class MembershipVectorsTest {
           MembershipException.Rule.TOO_MANY_AT_ONCE,
               "more than one voter changed without entering joint config");
 
-  /** Of each member, the index its replication starts at: what was the next one when it joined. */
+  /**
+   * The next index of each member, fixed at the time when it was added.
+   */
   private final Map<Long, Long> next = new TreeMap<>();
 
   private Membership membership = Membership.NONE;
   private long lastIndex;
 
   @Test
-  void every_case_of_etcd_is_answered_as_etcd_answers() {
+  void every_vector_produces_the_same_result_as_etcd() {
     int cases = 0;
     for (List<Case> file : VectorFile.inFolder("confchange")) {
       membership = Membership.NONE;
       next.clear();
       lastIndex = 0;
       for (Case each : file) {
-        assertThat(answer(each)).as(each.toString()).isEqualTo(each.expected());
+        assertThat(output(each)).as(each.toString()).isEqualTo(each.expected());
         lastIndex++;
         cases++;
       }
@@ -44,7 +48,7 @@ class MembershipVectorsTest {
     assertThat(cases).isEqualTo(58);
   }
 
-  private List<String> answer(Case each) {
+  private List<String> output(Case each) {
     try {
       membership =
           switch (each.command()) {
@@ -62,22 +66,24 @@ class MembershipVectorsTest {
               ? each.command().equals("simple")
                   ? "can't apply simple config change in joint config"
                   : "config is already joint"
-              : ETCD_SAYS.get(refused.rule()));
+              : ETCD_ERRORS.get(refused.rule()));
     }
     next.keySet().removeIf(node -> !membership.members().contains(node));
     for (long node : membership.members().toArray()) {
       next.putIfAbsent(node, Math.max(lastIndex, 1));
     }
-    List<String> answer = new ArrayList<>(List.of(membership.toString()));
+    List<String> output = new ArrayList<>(List.of(membership.toString()));
     next.forEach(
         (node, at) ->
-            answer.add(
+            output.add(
                 "%d: StateProbe match=0 next=%d%s"
                     .formatted(node, at, membership.isLearner(node) ? " learner" : "")));
-    return answer;
+    return output;
   }
 
-  /** Of etcd's wishes, updates change nothing, and neither does whatever concerns node 0. */
+  /**
+   * Parses the changes of a case, skipping updates and changes to node 0, which are no-ops in etcd.
+   */
   private static List<MembershipChange> changes(Case each) {
     List<MembershipChange> changes = new ArrayList<>();
     for (String word : String.join(" ", each.input()).split("\\s+")) {

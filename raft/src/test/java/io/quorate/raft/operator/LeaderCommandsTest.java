@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class LeaderCommandsTest {
   private final TimeLimit ample = TimeLimit.of(Duration.ofHours(1));
-  private final TimeLimit over = TimeLimit.of(Duration.ZERO);
+  private final TimeLimit expired = TimeLimit.of(Duration.ZERO);
   private final AtomicInteger attempts = new AtomicInteger();
 
   private String thirdSucceeds() {
@@ -21,10 +21,10 @@ final class LeaderCommandsTest {
   }
 
   @Test
-  void the_wait_for_a_leader_begins_once_when_the_first_attempt_has_failed() {
+  void the_retry_deadline_starts_at_the_first_failure() {
     assertThat(
             LeaderCommands.repeat(
-                this::thirdSucceeds, ample, () -> attempts.get() == 1 ? ample : over))
+                this::thirdSucceeds, ample, () -> attempts.get() == 1 ? ample : expired))
         .isEqualTo("done");
   }
 
@@ -32,13 +32,13 @@ final class LeaderCommandsTest {
   void a_transfer_names_the_leader_once_there_is_one() {
     assertThat(LeaderCommands.awaitLeader(() -> attempts.incrementAndGet() == 3 ? 7 : 0, ample))
         .isEqualTo(7);
-    assertThatThrownBy(() -> LeaderCommands.awaitLeader(() -> 0, over))
+    assertThatThrownBy(() -> LeaderCommands.awaitLeader(() -> 0, expired))
         .hasMessageContaining("no other node leads yet");
   }
 
   @Test
-  void a_command_fails_when_the_wait_for_a_leader_is_over() {
-    assertThatThrownBy(() -> LeaderCommands.repeat(this::thirdSucceeds, ample, () -> over))
+  void a_command_fails_when_the_retry_deadline_expires() {
+    assertThatThrownBy(() -> LeaderCommands.repeat(this::thirdSucceeds, ample, () -> expired))
         .hasMessageContaining("no leader");
     assertThat(attempts).hasValue(1);
   }

@@ -38,7 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Commands to nodes on loopback: mostly those that must be refused. */
+/**
+ * Tests the operator tool against nodes on the loopback interface, mainly its safety checks.
+ */
 @Timeout(300)
 final class OperatorToolTest {
   private record Node(RaftServer server, OperatorService service, PeerAddress address) {}
@@ -70,7 +72,9 @@ final class OperatorToolTest {
     return requireNonNull(nodes.get(id));
   }
 
-  /** The port is reserved, so that nothing else answers there once the node is closed. */
+  /**
+   * Starts a node on a reserved port, so that no other process listens there after the node is closed.
+   */
   private void start(int id, Membership members) {
     GrpcTransport transport =
         new GrpcTransport(
@@ -120,7 +124,9 @@ final class OperatorToolTest {
         .contains(Long.toUnsignedString(0xf3cfdf1fb4bcd63aL) + " (0xf3cfdf1fb4bcd63a)");
   }
 
-  /** The exit code and the output; {@code @N} is the address of a node. */
+  /**
+   * Runs the tool and returns its exit code and output. {@code @N} stands for the address of node N.
+   */
   private String run(String command) {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(printed, true, UTF_8);
@@ -137,7 +143,7 @@ final class OperatorToolTest {
 
   @Tag("repeat")
   @Test
-  void what_would_cost_the_majority_or_data_needs_a_flag_that_says_so() {
+  void commands_that_risk_quorum_or_data_require_an_explicit_flag() {
     startThree();
     node(3).server.close();
     assertThat(run("status @2"))
@@ -159,8 +165,10 @@ final class OperatorToolTest {
     assertThat(run("drop @2 --risk-losing-data")).isEqualTo("0 group 0 is dropped on node 2");
   }
 
-  /** Blocks the consensus thread, which runs what depends on a status that is not there yet. */
-  private static void occupy(RaftNode node, CompletableFuture<Void> until) {
+  /**
+   * Blocks the consensus thread in a continuation of {@code status()}. Retries if the future was already complete, because the continuation then runs on the calling thread.
+   */
+  private static void blockConsensusThread(RaftNode node, CompletableFuture<Void> until) {
     Thread caller = Thread.currentThread();
     await()
         .until(
@@ -179,12 +187,14 @@ final class OperatorToolTest {
             });
   }
 
-  /** Runs a command at node {@code at} while node {@code late} answers nothing for a time. */
-  private String runWhileLate(int late, int at, String command) {
-    CompletableFuture<Void> goesOn = new CompletableFuture<>();
+  /**
+   * Runs a command on node {@code at} while node {@code late} is temporarily unresponsive.
+   */
+  private String runWhileUnresponsive(int late, int at, String command) {
+    CompletableFuture<Void> resume = new CompletableFuture<>();
     CompletableFuture<String> printed;
     try {
-      occupy(node(late).server.nodes().getFirst(), goesOn);
+      blockConsensusThread(node(late).server.nodes().getFirst(), resume);
       printed = CompletableFuture.supplyAsync(() -> run(command), Thread::startVirtualThread);
       for (int i = 0; i < 2; i++) { // Each takes as long as an attempt of the command.
         assertThat(run("status @" + at))
@@ -192,7 +202,7 @@ final class OperatorToolTest {
             .contains("node " + late + " does not answer");
       }
     } finally {
-      goesOn.complete(null);
+      resume.complete(null);
     }
     return printed.join();
   }
@@ -205,33 +215,34 @@ final class OperatorToolTest {
 
   @Tag("integration")
   @Test
-  void a_learner_that_is_late_with_its_answer_is_asked_again_before_a_refusal() {
+  void a_slow_learner_is_retried_before_a_promotion_is_rejected() {
     startWithLearner();
-    assertThat(runWhileLate(2, 1, "promote @1 --node 2")).isEqualTo("0 node 2 is a voter");
+    assertThat(runWhileUnresponsive(2, 1, "promote @1 --node 2")).isEqualTo("0 node 2 is a voter");
   }
 
   @Tag("integration")
   @ParameterizedTest
   @CsvSource({"remove @1 --node 2, 0 node 2 is removed", "transfer @1 --node 3, 0 node 3 leads"})
-  void a_voter_that_is_late_with_its_answer_is_asked_again_before_a_refusal(
+  void a_slow_voter_is_retried_before_a_command_is_rejected(
       String command, String printed) {
     startThree();
-    assertThat(runWhileLate(3, 1, command)).startsWith(printed);
+    assertThat(runWhileUnresponsive(3, 1, command)).startsWith(printed);
   }
 
   @Tag("integration")
   @Test
-  void a_leader_that_is_late_with_its_answer_is_asked_again_before_a_drop_is_refused() {
+  void a_slow_leader_is_retried_before_a_drop_is_rejected() {
     startWithLearner();
-    // A voter has the log for certain; a node with an empty one is dropped without asking.
+    // Promotion ensures that the node has a log; an empty node is dropped without consulting the
+    // leader.
     assertThat(run("promote @1 --node 2")).isEqualTo("0 node 2 is a voter");
     assertThat(run("remove @1 --node 2")).startsWith("0 node 2 is removed");
-    assertThat(runWhileLate(1, 2, "drop @2")).isEqualTo("0 group 0 is dropped on node 2");
+    assertThat(runWhileUnresponsive(1, 2, "drop @2")).isEqualTo("0 group 0 is dropped on node 2");
   }
 
   @Tag("repeat")
   @Test
-  void a_wrong_node_is_not_added_and_an_absent_one_gets_no_vote() {
+  void a_wrong_node_is_not_added_and_an_unreachable_one_is_not_promoted() {
     start(1, Membership.of(1));
     start(2, Membership.of(2));
     assertThat(run("add @1 --node 7 --at @2"))
@@ -252,7 +263,7 @@ final class OperatorToolTest {
 
   @Tag("repeat")
   @Test
-  void a_node_that_moves_and_was_away_learns_of_members_that_came_meanwhile() {
+  void a_node_restarted_at_a_new_address_learns_of_members_added_meanwhile() {
     startThree();
     node(3).server.close();
     start(4, Membership.NONE);
@@ -263,7 +274,7 @@ final class OperatorToolTest {
   }
 
   @Test
-  void a_node_that_has_stopped_says_why_and_is_not_alive() {
+  void a_stopped_node_reports_the_cause_and_fails_the_liveness_check() {
     start(1, Membership.of(1));
     assertThatThrownBy(() -> node(1).server.nodes().getFirst().propose(new byte[1]).join())
         .hasMessageContaining("unknown");
@@ -286,7 +297,7 @@ final class OperatorToolTest {
         "drop @1 --group=65536|--group: 65536",
         "status @1 --cert c|--key: missing"
       })
-  void wrong_arguments_are_named(String command, String message) {
+  void the_error_identifies_the_invalid_argument(String command, String message) {
     start(1, Membership.NONE);
     assertThat(run(command)).startsWith("2 quorate raft: " + message);
   }

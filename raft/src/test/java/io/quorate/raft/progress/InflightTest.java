@@ -7,7 +7,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.junit.jupiter.api.Test;
 
-/** The window of messages that are under way. */
+/**
+ * Tests the flow control window of in-flight messages.
+ */
 class InflightTest {
 
   @Test
@@ -56,7 +58,7 @@ class InflightTest {
   }
 
   @Test
-  void a_window_counts_as_a_queue_would() {
+  void the_window_matches_a_queue_model_under_random_operations() {
     Seeds.check(
         100,
         random -> {

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-/** How far a follower is, and what may be sent to it. */
+/**
+ * Tests the replication state that a leader keeps for each follower.
+ */
 class ProgressTest {
 
   private static Progress probing(long next) {
@@ -36,7 +38,7 @@ class ProgressTest {
   }
 
   @Test
-  void an_acknowledged_probe_begins_to_replicate_behind_it() {
+  void an_acknowledged_probe_switches_to_replication() {
     Progress progress = probing(5);
     progress.sent(9, 100, 0);
 
@@ -48,7 +50,7 @@ class ProgressTest {
   }
 
   @Test
-  void messages_are_sent_ahead_until_the_window_is_full() {
+  void messages_are_pipelined_until_the_window_is_full() {
     Progress progress = replicating(4);
 
     progress.sent(6, 10, 0);
@@ -64,7 +66,7 @@ class ProgressTest {
   }
 
   @Test
-  void match_never_falls_by_an_old_acknowledgement() {
+  void a_stale_acknowledgement_does_not_lower_the_match_index() {
     Progress progress = replicating(9);
 
     assertThat(progress.acknowledged(7, 0)).isFalse();
@@ -73,7 +75,7 @@ class ProgressTest {
   }
 
   @Test
-  void an_old_acknowledgement_tells_nothing_about_a_probe() {
+  void a_stale_acknowledgement_does_not_complete_a_probe() {
     Progress progress = replicating(9);
     progress.probeFrom(10);
     progress.sent(12, 10, 0);
@@ -84,7 +86,7 @@ class ProgressTest {
   }
 
   @Test
-  void a_refusal_while_replicating_goes_back_to_what_is_certain() {
+  void a_rejection_during_replication_probes_from_the_match_index() {
     Progress progress = replicating(4);
     progress.sent(6, 10, 0);
     progress.sent(9, 10, 0);
@@ -98,7 +100,7 @@ class ProgressTest {
   }
 
   @Test
-  void a_refused_probe_steps_back_and_never_behind_match() {
+  void a_rejected_probe_backtracks_but_not_below_the_match_index() {
     Progress progress = probing(9);
     progress.acknowledged(3, 0);
     progress.probeFrom(9);
@@ -131,7 +133,7 @@ class ProgressTest {
   }
 
   @Test
-  void a_snapshot_that_was_lost_is_tried_again_in_a_while() {
+  void a_failed_snapshot_transfer_pauses_before_the_retry() {
     Progress progress = probing(1);
     progress.snapshot(10);
 
@@ -143,7 +145,7 @@ class ProgressTest {
   }
 
   @Test
-  void a_heartbeats_answer_asks_for_a_nudge_and_moves_nothing() {
+  void a_heartbeat_response_requests_an_empty_append_and_changes_no_index() {
     Progress progress = replicating(4);
     progress.sent(6, 10, 0);
     progress.sent(9, 10, 0);
@@ -164,7 +166,7 @@ class ProgressTest {
   }
 
   @Test
-  void news_of_a_commit_that_was_lost_is_sent_again_after_a_heartbeat() {
+  void a_lost_commit_index_is_resent_after_a_heartbeat() {
     Progress progress = replicating(4);
     progress.sent(4, 0, 4);
     assertThat(progress.sentCommit()).isEqualTo(4);
@@ -178,7 +180,7 @@ class ProgressTest {
   }
 
   @Test
-  void a_new_start_of_the_follower_voids_what_it_acknowledged() {
+  void a_follower_restart_discards_its_acknowledgements() {
     Progress progress = replicating(9);
 
     assertThat(progress.speaksOf(2)).isTrue();
@@ -191,7 +193,7 @@ class ProgressTest {
   }
 
   @Test
-  void the_first_start_that_is_heard_of_voids_nothing() {
+  void the_first_boot_number_does_not_reset_the_progress() {
     Progress progress = new Progress(2, 5, 2, 1_000, 0);
     progress.sent(9, 10, 0);
 
@@ -200,9 +202,11 @@ class ProgressTest {
     assertThat(progress.acknowledged(9, 0)).isTrue();
   }
 
-  /** Late messages of the same start must not count until the leader has taken it in again. */
+  /**
+   * Delayed messages with the same boot number must not count until the follower is readmitted.
+   */
   @Test
-  void nothing_counts_that_a_follower_said_before_it_lost_data() {
+  void messages_from_before_a_data_loss_are_ignored() {
     Progress progress = new Progress(2, 1, 4, 1_000, 0);
     progress.started(7);
     progress.completed();

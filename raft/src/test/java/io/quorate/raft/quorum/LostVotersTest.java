@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.raft.quorum.Ballots.Ballot;
 import org.junit.jupiter.api.Test;
 
-/** Decisions without the voters that have lost their data. */
+/**
+ * Tests the reduced quorums that exclude voters that have lost their data.
+ */
 class LostVotersTest {
   private static NodeIds ids(int bits) {
     NodeIds ids = NodeIds.none();
@@ -22,7 +24,7 @@ class LostVotersTest {
   }
 
   @Test
-  void every_decision_shares_a_voter_that_has_its_data_with_every_earlier_one() {
+  void a_reduced_quorum_intersects_every_regular_quorum_in_an_intact_voter() {
     int fewer = 0;
     for (int voters = 2; voters < 1 << 7; voters += 2) {
       JointQuorum all = JointQuorum.of(ids(voters));
@@ -47,7 +49,7 @@ class LostVotersTest {
   }
 
   @Test
-  void half_of_two_or_four_voters_is_enough_in_each_majority_of_a_transition() {
+  void half_of_the_voters_suffice_in_joint_consensus_if_the_other_half_lost_data() {
     JointQuorum joint =
         new JointQuorum(new Majority(NodeIds.of(1, 3, 4, 5)), new Majority(NodeIds.of(3, 4, 5)));
     assertThat(wins(joint, NodeIds.of(3, 5))).isFalse();

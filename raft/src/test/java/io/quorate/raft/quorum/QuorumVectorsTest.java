@@ -11,12 +11,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What etcd's raft library expects of majorities and joint quorums. */
+/**
+ * Runs the majority and joint quorum test vectors of etcd's raft library.
+ */
 @Tag("integration")
 class QuorumVectorsTest {
 
   @Test
-  void every_case_of_etcd_is_answered_as_etcd_answers() {
+  void every_vector_produces_the_same_result_as_etcd() {
     List<Case> cases = VectorFile.inFolder("quorum").stream().flatMap(List::stream).toList();
     assertThat(cases).hasSize(127);
     for (Case each : cases) {
@@ -47,7 +49,9 @@ class QuorumVectorsTest {
             : NodeIds.of(each.values(argument).stream().mapToLong(Long::parseLong).toArray()));
   }
 
-  /** What belongs to whom: values stand in the order in which the nodes are first named. */
+  /**
+   * Maps the values of an argument to nodes, in the order in which the nodes first appear in the configuration.
+   */
   private static Map<Long, String> byNode(Case each, String argument) {
     Map<Long, String> byNode = new HashMap<>();
     List<String> values = each.values(argument);

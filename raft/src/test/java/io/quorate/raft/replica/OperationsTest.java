@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Callers hear what became of what they asked for, whatever happens meanwhile. */
+/**
+ * Tests that pending membership changes and leadership transfers always complete their futures.
+ */
 class OperationsTest {
   private static final Membership THREE = Membership.of(1, 2, 3);
 
@@ -44,14 +46,14 @@ class OperationsTest {
   }
 
   @Test
-  void a_change_that_waits_for_its_voter_is_answered_although_another_one_was_made() {
+  void a_change_that_awaits_a_promotion_completes_despite_a_later_change() {
     Membership waiting = Membership.of(NodeIds.of(1, 2, 3), NodeIds.of(4)).promoting(4);
     var voter = change(new MembershipChange.AddVoter(4), entry(1, 5, waiting));
-    operations.agreed(entry(1, 5, waiting), 0);
+    operations.committed(entry(1, 5, waiting), 0);
 
     Membership more = Membership.of(NodeIds.of(1, 2, 3), NodeIds.of(4, 5)).promoting(4);
     var learner = change(new MembershipChange.AddLearner(5), entry(1, 6, more));
-    operations.agreed(entry(1, 6, more), 0);
+    operations.committed(entry(1, 6, more), 0);
     assertThat(learner).isCompletedWithValue(more);
     assertThat(voter).isNotDone();
     operations.tick(11_000_000_000L);
@@ -59,7 +61,7 @@ class OperationsTest {
   }
 
   @Test
-  void a_change_inside_a_snapshot_is_done_or_unknown() {
+  void a_change_covered_by_a_snapshot_succeeds_or_has_an_unknown_outcome() {
     var done = change(new MembershipChange.Remove(4), entry(3, 100, THREE));
     var unknown = change(new MembershipChange.AddLearner(5), entry(3, 101, THREE));
     var later = change(new MembershipChange.AddLearner(6), entry(3, 900, THREE));
@@ -70,7 +72,7 @@ class OperationsTest {
         .withThrowableThat()
         .withCauseInstanceOf(RaftException.Unknown.class);
     assertThat(later).isNotDone();
-    operations.agreed(entry(4, 501, THREE), 0);
+    operations.committed(entry(4, 501, THREE), 0);
     assertThat(later)
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
@@ -78,7 +80,7 @@ class OperationsTest {
   }
 
   @Test
-  void a_transfer_that_is_asked_for_again_ends_for_both_callers() {
+  void a_repeated_transfer_request_completes_for_both_callers() {
     CompletableFuture<Void> first = transfer();
     CompletableFuture<Void> second = transfer();
     operations.roleChanged(new RoleChange(Role.FOLLOWER, 2, 0), 1);
@@ -89,7 +91,7 @@ class OperationsTest {
   }
 
   @Test
-  void a_transfer_after_which_this_node_leads_again_has_failed() {
+  void a_transfer_fails_if_this_node_is_reelected() {
     CompletableFuture<Void> transfer = transfer();
     operations.roleChanged(new RoleChange(Role.FOLLOWER, 2, 0), 1);
     operations.roleChanged(new RoleChange(Role.LEADER, 3, 1), 1);

@@ -18,12 +18,16 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A real SDK that keeps what it is told, and the questions tests have. */
+/**
+ * An OpenTelemetry SDK that exports to memory, with query methods for assertions.
+ */
 public final class Exported implements AutoCloseable {
   private final InMemorySpanExporter spans = InMemorySpanExporter.create();
   private final InMemoryMetricReader metrics = InMemoryMetricReader.create();
 
-  /** Where to send it. */
+  /**
+   * The SDK to pass to the code under test.
+   */
   public final OpenTelemetrySdk sdk =
       OpenTelemetrySdk.builder()
           .setTracerProvider(
@@ -33,7 +37,9 @@ public final class Exported implements AutoCloseable {
           .setMeterProvider(SdkMeterProvider.builder().registerMetricReader(metrics).build())
           .build();
 
-  /** The spans that ended, in that order. */
+  /**
+   * Returns the finished spans in the order in which they ended.
+   */
   public List<SpanData> spans() {
     return spans.getFinishedSpanItems();
   }
@@ -45,7 +51,9 @@ public final class Exported implements AutoCloseable {
     return names;
   }
 
-  /** What a gauge or counter says now, by attributes; empty where it says nothing. */
+  /**
+   * Returns the current values of a gauge or counter by attributes; empty if it has none.
+   */
   public Map<Attributes, Number> values(String name) {
     Map<Attributes, Number> values = new HashMap<>();
     for (MetricData metric : metrics.collectAllMetrics()) {
@@ -69,24 +77,30 @@ public final class Exported implements AutoCloseable {
     points.forEach(point -> values.put(point.getAttributes(), point.getValue()));
   }
 
-  /** What a gauge or counter says now with these attributes. */
+  /**
+   * Returns the current value of a gauge or counter for the given attributes.
+   */
   public Number value(String name, Attributes of) {
-    return some(values(name).get(of), name, of);
+    return required(values(name).get(of), name, of);
   }
 
-  /** What a histogram says now with these attributes. */
+  /**
+   * Returns the data point of a histogram for the given attributes.
+   */
   public HistogramPointData histogram(String name, Attributes of) {
-    return some(histogram(name).get(of), name, of);
+    return required(histogram(name).get(of), name, of);
   }
 
-  private static <T> T some(@Nullable T value, String name, Attributes of) {
+  private static <T> T required(@Nullable T value, String name, Attributes of) {
     if (value == null) {
       throw new AssertionError("no %s of %s".formatted(name, of));
     }
     return value;
   }
 
-  /** What a histogram says now, by attributes. */
+  /**
+   * Returns the data points of a histogram by attributes.
+   */
   public Map<Attributes, HistogramPointData> histogram(String name) {
     Map<Attributes, HistogramPointData> values = new HashMap<>();
     for (MetricData metric : metrics.collectAllMetrics()) {

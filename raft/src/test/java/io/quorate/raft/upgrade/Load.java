@@ -13,8 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Clients that propose numbers, each once, at any node, and others that read them at any node.
- * Remembers the outcomes.
+ * A background workload. Writers propose unique numbers on random nodes, and readers check that the latest acknowledged number is visible. The outcomes are recorded for a final check.
  */
 final class Load implements AutoCloseable {
   private static final int WRITERS = 4;
@@ -23,9 +22,9 @@ final class Load implements AutoCloseable {
   private static final int PAUSE_AFTER_REFUSAL_MILLIS = 20;
 
   private final Supplier<List<NodeProcess>> nodes;
-  private final CountDownLatch over = new CountDownLatch(1);
+  private final CountDownLatch stopped = new CountDownLatch(1);
   private final List<Thread> clients = new ArrayList<>();
-  private final List<String> findings = new CopyOnWriteArrayList<>();
+  private final List<String> staleReads = new CopyOnWriteArrayList<>();
 
   // The fields below are guarded by this.
   private final BitSet done = new BitSet();
@@ -36,7 +35,7 @@ final class Load implements AutoCloseable {
   private long pauseNanos;
 
   /**
-   * @param nodes those that run now
+   * Creates a workload for the nodes that are currently running, as returned by {@code nodes}.
    */
   Load(Supplier<List<NodeProcess>> nodes) {
     this.nodes = nodes;
@@ -53,7 +52,7 @@ final class Load implements AutoCloseable {
   private void run(BooleanSupplier step) {
     try {
       int pause = 0;
-      while (!over.await(pause, TimeUnit.MILLISECONDS)) {
+      while (!stopped.await(pause, TimeUnit.MILLISECONDS)) {
         pause = step.getAsBoolean() ? PAUSE_MILLIS : PAUSE_AFTER_REFUSAL_MILLIS;
       }
     } catch (InterruptedException e) {
@@ -80,12 +79,14 @@ final class Load implements AutoCloseable {
     return true;
   }
 
-  /** Reads the latest number; returns whether there was an answer. */
+  /**
+   * Reads the latest acknowledged number; returns whether the read succeeded.
+   */
   private boolean read(NodeProcess node) {
     int number = latest();
     String answer = node.ask("has " + number);
     if (number > 0 && answer.equals("done false")) {
-      findings.add("a node of %s does not have %d".formatted(node.release(), number));
+      staleReads.add("a node of %s does not have %d".formatted(node.release(), number));
     }
     return answer.startsWith("done");
   }
@@ -122,9 +123,11 @@ final class Load implements AutoCloseable {
     return TimeUnit.NANOSECONDS.toMillis(pause);
   }
 
-  /** Stops the clients, and waits for their last answers. */
+  /**
+   * Stops the clients, and waits for their outstanding requests.
+   */
   void end() throws InterruptedException {
-    over.countDown();
+    stopped.countDown();
     for (Thread each : clients) {
       each.join();
     }
@@ -133,12 +136,12 @@ final class Load implements AutoCloseable {
   /** Stops the clients, after a failure. */
   @Override
   public void close() {
-    over.countDown();
+    stopped.countDown();
   }
 
   /** Checks a state against the outcomes. */
   synchronized void check(BitSet state) {
-    assertThat(findings).as("numbers that were acknowledged and then not read").isEmpty();
+    assertThat(staleReads).as("numbers that were acknowledged and then not read").isEmpty();
     BitSet lost = (BitSet) done.clone();
     lost.andNot(state);
     assertThat(lost).as("acknowledged and lost").isEqualTo(new BitSet());

@@ -18,20 +18,21 @@ import java.util.regex.Pattern;
 
 /** The process of an {@link UpgradeNode}. Thread-safe. */
 final class NodeProcess implements AutoCloseable {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
   private static final String ENDED = "unknown the process has ended";
 
-  /** Id 0 is the line that says that the node runs. */
+  /**
+   * The response id with which the node signals that it has started.
+   */
   private static final String READY = "0";
 
   /**
    * The status of a node.
-   *
    * @param restored how many snapshots its state machine has restored
-   * @param voters with {@code joint:} before them during a change
-   * @param followers those that the leader hears: {@code ,NODE=MATCH,NODE=MATCH,}
+   * @param voters the voters, prefixed with {@code joint:} during joint consensus
+   * @param followers the active followers, as {@code ,NODE=MATCH,NODE=MATCH,}
    */
-  record Seen(
+  record NodeStatus(
       String role,
       long term,
       long vote,
@@ -48,7 +49,9 @@ final class NodeProcess implements AutoCloseable {
       return role.equals("LEADER");
     }
 
-    /** Up to which entry a follower has acknowledged the log; -1 if it is not heard. */
+    /**
+     * Returns the match index of a follower, or -1 if it is inactive.
+     */
     long match(long node) {
       Matcher found = Pattern.compile("," + node + "=(\\d+),").matcher(followers);
       return found.find() ? Long.parseLong(found.group(1)) : -1;
@@ -67,7 +70,7 @@ final class NodeProcess implements AutoCloseable {
     var unused =
         process
             .onOutputEnd()
-            .thenRun(() -> pending.values().forEach(asked -> asked.complete(ENDED)));
+            .thenRun(() -> pending.values().forEach(call -> call.complete(ENDED)));
   }
 
   /**
@@ -95,37 +98,41 @@ final class NodeProcess implements AutoCloseable {
   }
 
   private CompletableFuture<String> expect(String id) {
-    CompletableFuture<String> answer = new CompletableFuture<>();
-    pending.put(id, answer);
-    return answer;
+    CompletableFuture<String> response = new CompletableFuture<>();
+    pending.put(id, response);
+    return response;
   }
 
   private void deliver(String line) {
     int space = line.indexOf(' ');
-    CompletableFuture<String> asked = pending.remove(line.substring(0, space));
-    if (asked != null) {
-      asked.complete(line.substring(space + 1));
+    CompletableFuture<String> call = pending.remove(line.substring(0, space));
+    if (call != null) {
+      call.complete(line.substring(space + 1));
     }
   }
 
-  /** The classes with which it runs. */
+  /**
+   * Returns the release that the process runs.
+   */
   Release release() {
     return release;
   }
 
-  /** Sends a request, and waits for the answer. */
+  /**
+   * Sends a request, and waits for the response.
+   */
   String ask(String request) {
     String id = "" + requests.incrementAndGet();
-    CompletableFuture<String> answer = expect(id);
+    CompletableFuture<String> response = expect(id);
     if (!process.send(id + " " + request)) {
-      answer.complete(ENDED);
+      response.complete(ENDED);
     }
-    return await(answer);
+    return await(response);
   }
 
-  private static String await(CompletableFuture<String> answer) {
+  private static String await(CompletableFuture<String> response) {
     try {
-      return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return response.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       return "unknown no answer";
     } catch (ExecutionException | InterruptedException e) {
@@ -133,13 +140,13 @@ final class NodeProcess implements AutoCloseable {
     }
   }
 
-  Seen status() {
-    String answer = ask("status");
-    String[] words = answer.split(" ");
+  NodeStatus status() {
+    String response = ask("status");
+    String[] words = response.split(" ");
     if (words.length != 11) {
-      throw new IllegalStateException("status: " + answer);
+      throw new IllegalStateException("status: " + response);
     }
-    return new Seen(
+    return new NodeStatus(
         words[0],
         Long.parseLong(words[1]),
         Long.parseLong(words[2]),
@@ -153,7 +160,9 @@ final class NodeProcess implements AutoCloseable {
         words[10]);
   }
 
-  /** Ends the process as a crash does; waits until it has ended. */
+  /**
+   * Kills the process, and waits for it to exit.
+   */
   @Override
   public void close() {
     process.close();

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
- * A set of numbers. A number that comes twice makes the state invalid, since each is proposed once.
+ * A replicated set of numbers. Each number is proposed only once, so a duplicate reveals a command that was applied twice.
  */
 final class Numbers implements StateMachine {
   /** Makes a snapshot larger than one chunk of its transfer. */
@@ -54,7 +54,9 @@ final class Numbers implements StateMachine {
     return all.get(number);
   }
 
-  /** The numbers as a bit set, then how many came twice. */
+  /**
+   * Returns the number of duplicates, followed by the numbers as a bit set.
+   */
   synchronized ByteBuffer contents() {
     byte[] bits = all.toByteArray();
     return ByteBuffer.allocate(bits.length + Long.BYTES).putLong(twice).put(bits).flip();

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A group of an earlier release that becomes one of this release, node by node, under load. */
+/**
+ * Tests rolling upgrades and downgrades between earlier releases and this one, under load.
+ */
 @Timeout(900)
 @Tag("long")
 @Tag("compatibility")
@@ -36,7 +38,9 @@ final class RollingUpgradeTest {
     void run() throws IOException;
   }
 
-  /** A group with load, and what is reported of each step. */
+  /**
+   * Runs upgrade steps on a group under load, and reports statistics for each step.
+   */
   private record Upgrade(UpgradeGroup group, Load load, TestReporter reporter) {
 
     void step(String name, Step step) throws IOException {
@@ -96,7 +100,7 @@ final class RollingUpgradeTest {
 
   @ParameterizedTest
   @MethodSource("earlier")
-  void a_mixed_group_does_all_that_a_group_does(Release earlier, TestReporter reporter)
+  void a_mixed_version_group_supports_all_operations(Release earlier, TestReporter reporter)
       throws Exception {
     Release now = Release.current();
     upgrade(
@@ -104,37 +108,43 @@ final class RollingUpgradeTest {
         reporter,
         upgrade -> {
           upgrade.replace(3, now);
-          useAll(upgrade, 3, 1, 4, earlier);
+          exerciseFeatures(upgrade, 3, 1, 4, earlier);
           assertReadable(upgrade.group, 3, earlier);
-          thereAndBack(upgrade, 3, 1, earlier);
+          downgradeAndUpgrade(upgrade, 3, 1, earlier);
           upgrade.replace(2, now);
-          thereAndBack(upgrade, 3, 2, earlier);
-          useAll(upgrade, 1, 2, 5, now);
+          downgradeAndUpgrade(upgrade, 3, 2, earlier);
+          exerciseFeatures(upgrade, 1, 2, 5, now);
         });
   }
 
-  /** Puts the earlier release back on a node, while another one leads, and then this one again. */
-  private static void thereAndBack(Upgrade upgrade, long node, long leader, Release earlier)
+  /**
+   * Downgrades a follower to the earlier release, and upgrades it again.
+   */
+  private static void downgradeAndUpgrade(Upgrade upgrade, long node, long leader, Release earlier)
       throws IOException {
     upgrade.step("node %d leads".formatted(leader), () -> upgrade.group.lead(leader));
     upgrade.replace(node, earlier);
     upgrade.replace(node, Release.current());
   }
 
-  /** Leaders, snapshots and a new member of either release. */
-  private static void useAll(Upgrade upgrade, long one, long other, long added, Release itsRelease)
+  /**
+   * Exercises leadership transfers and snapshots in both directions, and adds and removes a member.
+   */
+  private static void exerciseFeatures(Upgrade upgrade, long one, long other, long added, Release addedRelease)
       throws IOException {
     UpgradeGroup group = upgrade.group;
     upgrade.step("node %d leads".formatted(one), () -> group.lead(one));
     upgrade.step("snapshot to %d".formatted(other), () -> group.sendSnapshot(other));
     upgrade.step(
-        "node %d of %s comes and goes".formatted(added, itsRelease),
-        () -> group.addAndRemove(added, itsRelease));
+        "node %d of %s comes and goes".formatted(added, addedRelease),
+        () -> group.addAndRemove(added, addedRelease));
     upgrade.step("node %d leads".formatted(other), () -> group.lead(other));
     upgrade.step("snapshot to %d".formatted(one), () -> group.sendSnapshot(one));
   }
 
-  /** An earlier release finds the same in the directory of a node as this one. */
+  /**
+   * Asserts that an earlier release recovers the same state from a node's directory as this release.
+   */
   private void assertReadable(UpgradeGroup group, long node, Release earlier) throws IOException {
     Release release = group.node(node).release();
     group.kill(node);
@@ -144,7 +154,9 @@ final class RollingUpgradeTest {
     group.awaitCaughtUp(node);
   }
 
-  /** Nodes of this release notice that one of them has lost its directory, and take it in again. */
+  /**
+   * Wipes a node's directory, and waits until the loss is detected and the node is readmitted.
+   */
   private void loseData(Upgrade upgrade, long node) throws IOException {
     UpgradeGroup group = upgrade.group;
     upgrade.step(
@@ -161,7 +173,9 @@ final class RollingUpgradeTest {
         });
   }
 
-  /** No node has met a message that it could not read, or failed. */
+  /**
+   * Asserts that no node logged an undecodable message or a failure.
+   */
   private static void assertNothingMalformed(UpgradeGroup group) {
     for (long node : group.nodes()) {
       assertThat(group.lines(node, "DATA_LOSS|receiver\\.failed|raft\\.(stopped|failed)"))

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /** A Raft group of processes, each with the classes of one release, and the steps of an upgrade. */
 final class UpgradeGroup implements AutoCloseable {
   private static final String VOTERS = "1,2,3";
-  private static final String NOBODY = "0";
+  private static final String NO_VOTERS = "0";
 
   private final Path directory;
   private final String ports;
@@ -85,18 +85,17 @@ final class UpgradeGroup implements AutoCloseable {
   }
 
   /**
-   * What a release finds in a copy of a node's directory.
-   *
-   * @param copy where to copy it to
+   * Starts a release on a copy of a node's directory, and returns the recovered status.
+   * @param copy the destination of the copy
    */
-  NodeProcess.Seen found(long node, Release release, Path copy) throws IOException {
+  NodeProcess.NodeStatus found(long node, Release release, Path copy) throws IOException {
     try (Stream<Path> files = Files.walk(data(node))) {
       for (Path file : files.toList()) {
         Files.copy(file, copy.resolve(data(node).relativize(file)));
       }
     }
     Path log = copy.resolveSibling(copy.getFileName() + ".log");
-    // Other ports, because the copy must not speak to the group.
+    // Use different ports to isolate the copy from the group.
     List<String> arguments = List.of("" + node, copy.toString(), VOTERS, freePorts(3), "waits");
     try (NodeProcess alone = NodeProcess.start(release, log, arguments)) {
       until("the snapshot in " + copy, () -> alone.status().applied() >= alone.status().base());
@@ -115,12 +114,16 @@ final class UpgradeGroup implements AutoCloseable {
     }
   }
 
-  /** Ends a node as a crash does. */
+  /**
+   * Kills a node's process.
+   */
   void kill(long node) {
     requireNonNull(running.remove(node), "node").close();
   }
 
-  /** Starts a node with other classes on the same directory, as operators are told to. */
+  /**
+   * Restarts a node with another release on the same directory, and waits until it has caught up.
+   */
   void replace(long node, Release release) throws IOException {
     stop(node);
     start(node, release);
@@ -134,7 +137,9 @@ final class UpgradeGroup implements AutoCloseable {
         () -> node(leader()).status().match(node) >= last || leader() == node);
   }
 
-  /** The node that leads, once one does. */
+  /**
+   * Waits for a leader, and returns its id.
+   */
   long leader() {
     long[] found = new long[1];
     until(
@@ -142,7 +147,7 @@ final class UpgradeGroup implements AutoCloseable {
         () -> {
           long latest = 0;
           for (long node : nodes()) {
-            NodeProcess.Seen seen = node(node).status();
+            NodeProcess.NodeStatus seen = node(node).status();
             if (seen.leads() && seen.term() > latest) {
               latest = seen.term();
               found[0] = node;
@@ -164,11 +169,13 @@ final class UpgradeGroup implements AutoCloseable {
         () -> leader() == node || node(leader()).ask("transfer " + node).equals("done"));
   }
 
-  /** Stops a node until the others have deleted what it needs, so that it receives a snapshot. */
+  /**
+   * Keeps a node stopped until the leader has compacted the entries that it needs, so that it receives a snapshot.
+   */
   void sendSnapshot(long node) throws IOException {
     Release release = node(node).release();
     stop(node);
-    int own = hasSnapshot(node) ? 1 : 0; // The node restores it first.
+    int own = hasSnapshot(node) ? 1 : 0; // A local snapshot is restored first.
     long last = node(leader()).status().last();
     until("a log that begins after " + last, () -> node(leader()).status().base() > last);
     start(node, release);
@@ -184,7 +191,7 @@ final class UpgradeGroup implements AutoCloseable {
 
   /** Adds a new node, waits until it votes, and removes it. */
   void addAndRemove(long node, Release release) throws IOException {
-    start(node, release, NOBODY);
+    start(node, release, NO_VOTERS);
     change("join " + node, VOTERS + "," + node);
     change("remove " + node, VOTERS);
     kill(node);
@@ -229,7 +236,9 @@ final class UpgradeGroup implements AutoCloseable {
     until("'%s' in the log of node %d".formatted(text, node), () -> !lines(node, text).isEmpty());
   }
 
-  /** What a node has logged that matches an expression. */
+  /**
+   * Returns the lines of a node's log that match a regular expression.
+   */
   List<String> lines(long node, String expression) {
     Pattern pattern = Pattern.compile(expression);
     try (Stream<String> lines = Files.lines(log(node))) {
@@ -239,7 +248,9 @@ final class UpgradeGroup implements AutoCloseable {
     }
   }
 
-  /** The state of all nodes, which is the same. */
+  /**
+   * Waits until all nodes have applied the log, checks that their states are equal, and returns that state.
+   */
   BitSet settled() {
     long last = node(leader()).status().last();
     until(

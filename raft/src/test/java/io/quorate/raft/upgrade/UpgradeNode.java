@@ -34,23 +34,27 @@ import java.util.stream.LongStream;
 
 /**
  * The main class of a node's process. It runs with the classes of this release and with those of an
- * earlier one, so it uses only what that one has too.
+ * earlier one, so it uses only the API that they have in common.
  *
  * <pre>
  *   NODE DIRECTORY VOTERS PORT,PORT,... [waits]
  * </pre>
  *
- * <p>The ports are those of nodes 1, 2, ...; no voters: 0. One that waits never campaigns.
+ * <p>The ports are those of nodes 1, 2, ...; VOTERS is 0 for a joining node. With {@code waits}, the node does not campaign.
  *
  * <p>Each line of standard input is a request, {@code ID WORD [NUMBER]}; each line of standard
- * output an answer, {@code ID WORD ...}. The process ends after {@code close}, and when standard
+ * output a response, {@code ID WORD ...}. The process ends after {@code close}, and when standard
  * input ends.
  */
 final class UpgradeNode {
-  /** Small, so that a node that was away for a moment needs a snapshot. */
+  /**
+   * Small, so that a node needs a snapshot after a brief outage.
+   */
   private static final int RETAIN_BYTES = 16 << 10;
 
-  /** Long, so that on a busy machine no election comes from a pause of a process. */
+  /**
+   * Long, so that a process pause on a busy machine does not trigger an election.
+   */
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
   private static final int CHUNK_BYTES = 16 << 10;
@@ -98,33 +102,33 @@ final class UpgradeNode {
     Numbers numbers = new Numbers();
     Membership members = voters[0] == 0 ? Membership.NONE : Membership.of(voters);
     RaftNode node = server.join(replica, members, numbers);
-    new UpgradeNode(server, node, numbers).obey();
+    new UpgradeNode(server, node, numbers).serveRequests();
   }
 
   private static long[] numbers(String list) {
     return Arrays.stream(list.split(",")).mapToLong(Long::parseLong).toArray();
   }
 
-  private void obey() throws IOException {
-    say("0", "ready");
+  private void serveRequests() throws IOException {
+    respond("0", "ready");
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, US_ASCII));
     for (String line = in.readLine(); line != null; line = in.readLine()) {
       String[] words = line.split(" ");
       long number = words.length > 2 ? Long.parseLong(words[2]) : 0;
       if (words[1].equals("close")) {
         server.close();
-        say(words[0], "done");
+        respond(words[0], "done");
         break;
       }
       var unused =
           answer(words[1], number)
               .handle((answer, why) -> why == null ? answer : failed(why))
-              .thenAccept(answer -> say(words[0], answer));
+              .thenAccept(answer -> respond(words[0], answer));
     }
     Runtime.getRuntime().halt(0);
   }
 
-  private static synchronized void say(String id, String answer) {
+  private static synchronized void respond(String id, String answer) {
     System.out.println(id + " " + answer);
     System.out.flush();
   }
@@ -148,7 +152,9 @@ final class UpgradeNode {
     return result.thenApply(any -> "done");
   }
 
-  /** In the order of {@link NodeProcess.Seen}. */
+  /**
+   * Formats a status in the field order of {@link NodeProcess.NodeStatus}.
+   */
   private String words(Status now) {
     String voters =
         LongStream.of(now.membership().voters().toArray())
@@ -175,8 +181,8 @@ final class UpgradeNode {
   private static String failed(Throwable why) {
     Throwable cause =
         why instanceof CompletionException && why.getCause() != null ? why.getCause() : why;
-    boolean undone =
+    boolean hadNoEffect =
         cause instanceof RaftException.Refused || cause instanceof RaftException.Superseded;
-    return (undone ? "refused " : "unknown ") + cause;
+    return (hadNoEffect ? "refused " : "unknown ") + cause;
   }
 }

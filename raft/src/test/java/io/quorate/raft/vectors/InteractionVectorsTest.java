@@ -15,32 +15,31 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The interaction scripts of etcd's raft library, run over pure cores.
- *
- * <p><b>Meaning.</b> Wherever a script prints a log, the state of all nodes or the progress of
- * followers, and at the end of each {@code stabilize}: each node's term, vote, commit index and
- * last applied entry. <b>Wire.</b> The messages of each {@code stabilize} and {@code
- * process-ready}, in the order of each pair of nodes; heartbeats aside.
- *
- * <p>Both tables name every file; one that deviates less or more than they say fails.
+ * Runs the interaction scripts of etcd's raft library against the consensus core, and compares two aspects.
+ * 
+ * <p><b>State:</b> the logs, node states and follower progress that a script prints and, after each {@code stabilize}, each node's term, vote, commit index and last applied entry.
+ * 
+ * <p><b>Wire:</b> the messages of each {@code stabilize} and {@code process-ready}, except heartbeats, in order for each pair of nodes.
+ * 
+ * <p>The tables list each script as equal or give the reason for a known deviation. The test fails if a deviation appears or disappears.
  */
 @Tag("integration")
 class InteractionVectorsTest {
   private static final String EQUAL = "equal";
   private static final String JOINT =
-      "every change of voters is a transition that ends by itself, one entry more";
+      "every change of voters uses joint consensus, which adds one entry";
   private static final String JOINS =
       "a new voter joins as a learner and is promoted, one entry more";
   private static final String OUT =
-      "a configuration counts once appended, and a leader that is out hands over";
-  private static final String AUTO = "there are no transitions that wait to be ended by hand";
+      "a configuration takes effect on append, and a removed leader transfers leadership";
+  private static final String AUTO = "joint consensus always ends automatically";
   private static final String FORGET = "a node cannot be told to forget its leader";
   private static final String ACKS = "acknowledgements that become due together are sent as one";
   private static final String HELD =
-      "nothing, not even the answer to a heartbeat, leaves before its term is durable";
-  private static final String AS_MEANING = "as in meaning";
+      "no message, not even a heartbeat response, is sent before its term is durable";
+  private static final String AS_STATE = "as for state";
 
-  private static final Map<String, String> MEANING =
+  private static final Map<String, String> STATE =
       Map.ofEntries(
           Map.entry("async_storage_writes", EQUAL),
           Map.entry("async_storage_writes_append_aba_race", HELD),
@@ -71,14 +70,16 @@ class InteractionVectorsTest {
           Map.entry("snapshot_succeed_via_app_resp", EQUAL),
           Map.entry("snapshot_succeed_via_app_resp_behind", EQUAL));
 
-  /** Of files that deviate in meaning, messages deviate as well and for the same reason. */
+  /**
+   * Omits the scripts whose state deviates, because their messages deviate for the same reason.
+   */
   private static final Map<String, String> WIRE =
       Map.ofEntries(
           Map.entry(
               "async_storage_writes",
-              "what rests on a write leaves with it, and votes are asked for then"),
+              "responses and vote requests are sent once their write is durable"),
           Map.entry("campaign", EQUAL),
-          Map.entry("checkquorum", "a leader of a past term is told so by a message of its own"),
+          Map.entry("checkquorum", "a stale leader is rejected with a dedicated message type"),
           Map.entry("heartbeat_resp_recovers_from_probing", EQUAL),
           Map.entry("lagging_commit", ACKS),
           Map.entry("prevote", ACKS),
@@ -90,34 +91,36 @@ class InteractionVectorsTest {
           Map.entry("snapshot_succeed_via_app_resp", EQUAL),
           Map.entry("snapshot_succeed_via_app_resp_behind", EQUAL));
 
-  /** What differs, each with where. */
-  private record Differences(List<String> meaning, List<String> wire) {}
+  /**
+   * The differences from etcd, each with its location in the script.
+   */
+  private record Differences(List<String> state, List<String> wire) {}
 
   @Test
-  void scripts_of_etcd_mean_the_same_here_but_for_those_named_with_a_reason() {
-    Map<String, String> meaning = new TreeMap<>();
+  void etcd_scripts_produce_the_same_results_except_for_the_listed_deviations() {
+    Map<String, String> state = new TreeMap<>();
     Map<String, String> wire = new TreeMap<>();
     StringBuilder details = new StringBuilder();
     for (List<Case> file : VectorFile.inFolder("interaction")) {
       String name = file.getFirst().where().replaceAll("\\.txt.*", "");
       Differences found = run(file);
-      meaning.put(name, verdict(found.meaning, MEANING.get(name)));
+      state.put(name, verdict(found.state, STATE.get(name)));
       wire.put(
           name,
-          MEANING.get(name).equals(EQUAL)
+          STATE.get(name).equals(EQUAL)
               ? verdict(found.wire, WIRE.get(name))
-              : verdict(found.meaning, AS_MEANING));
-      if (!meaning.get(name).equals(MEANING.get(name))) {
-        details.append(String.join("\n", found.meaning));
+              : verdict(found.state, AS_STATE));
+      if (!state.get(name).equals(STATE.get(name))) {
+        details.append(String.join("\n", found.state));
       }
-      if (!wire.get(name).equals(WIRE.getOrDefault(name, AS_MEANING))) {
+      if (!wire.get(name).equals(WIRE.getOrDefault(name, AS_STATE))) {
         details.append(String.join("\n", found.wire));
       }
     }
-    meaning.forEach(
+    state.forEach(
         (name, verdict) ->
             System.out.printf("%-40s %s; wire: %s%n", name, verdict, wire.get(name)));
-    assertThat(meaning).as(details.toString()).isEqualTo(MEANING).hasSize(28);
+    assertThat(state).as(details.toString()).isEqualTo(STATE).hasSize(28);
     WIRE.forEach(
         (name, verdict) -> assertThat(wire).as(details.toString()).containsEntry(name, verdict));
   }
@@ -134,21 +137,21 @@ class InteractionVectorsTest {
       try {
         printed = script.run(each);
       } catch (UnsupportedOperationException unknown) {
-        found.meaning.add(each + ": no such verb");
+        found.state.add(each + ": no such verb");
         return found;
       }
       if (Stream.of("raft-log", "raft-state", "status").anyMatch(each.command()::equals)) {
         List<String> wanted = each.expected().stream().map(Transcript::plain).toList();
-        compare(each, wanted, printed, found.meaning);
+        compare(each, wanted, printed, found.state);
       }
       Transcript transcript = Transcript.of(each);
       if (each.command().equals("stabilize")) {
         Map<Long, String> states = new TreeMap<>(transcript.hardStates);
         states.replaceAll((node, was) -> hardState(script.nodes.get(node).core.status()));
-        compare(each, transcript.hardStates, states, found.meaning);
+        compare(each, transcript.hardStates, states, found.state);
         Map<Long, String> applied = new TreeMap<>(transcript.applied);
         applied.replaceAll((node, was) -> last(script.nodes.get(node).applied));
-        compare(each, transcript.applied, applied, found.meaning);
+        compare(each, transcript.applied, applied, found.state);
       }
       if (!transcript.messages.isEmpty()) {
         Comparator<String> pairs = Comparator.comparing(text -> text.split(" ")[0]);

@@ -22,36 +22,36 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a script of etcd's interaction tests over pure cores.
- *
- * <p>Three things are arranged so that the same script means the same. Terms here are one higher,
- * because a node cannot start in a term before its snapshot's: they are printed one lower. A script
- * without pre-vote gets its campaigns past it by grants that the script makes up. A script without
- * check-quorum sends its requests for votes as those of a transfer, which no leader's protection
- * stops; for pre-votes, time passes there.
+ * Interprets one of etcd's interaction test scripts against the consensus core.
+ * 
+ * <p>Three adaptations make the results comparable. Terms are one higher than in etcd, because a node cannot start in a term before that of its snapshot, and are printed one lower. If a script disables pre-vote, the grants are synthesized. If it disables CheckQuorum, leader stickiness is bypassed: vote requests are marked as leadership transfers, and the receiver's clock is advanced before a pre-vote.
  */
 final class Script {
   private static final Duration HEARTBEAT = Duration.ofMillis(100);
   private static final int ELECTION_TICKS = 3;
   private static final int ROUNDS_MAX = 10_000;
 
-  /** A message under way. */
+  /**
+   * An in-flight message.
+   */
   record Sent(long from, long to, Message message) {}
 
   final Map<Long, ScriptNode> nodes = new TreeMap<>();
 
-  /** All that was let out during the case that is run, in order. */
+  /**
+   * The messages sent during the current case, in order.
+   */
   final List<Sent> sent = new ArrayList<>();
 
   private final List<Sent> network = new ArrayList<>();
   private boolean preVote;
   private boolean checkQuorum;
   private boolean async;
-  private @Nullable ScriptNode asker;
+  private @Nullable ScriptNode proposer;
   private @Nullable Input change;
 
   /**
-   * What a case prints of those that are compared; null for one that prints nothing of that kind.
+   * Runs a case, and returns the output to compare; empty for a command without such output.
    */
   List<String> run(Case each) {
     sent.clear();
@@ -67,9 +67,9 @@ final class Script {
                       ScriptNode.commands(
                           each.arguments().keySet().stream().skip(1).findFirst().orElse(""))));
       case "propose-conf-change" -> {
-        asker = node(named.getFirst());
+        proposer = node(named.getFirst());
         change = change(each);
-        askAgain();
+        submitPendingChange();
       }
       case "stabilize" -> stabilize(named.isEmpty() ? List.copyOf(nodes.keySet()) : named);
       case "process-ready" -> named.forEach(id -> ready(node(id)));
@@ -184,19 +184,23 @@ final class Script {
     return new Input.ChangeMembership(changes);
   }
 
-  /** A change that comes too early for a new leader is asked for again, as a client would. */
-  private boolean askAgain() {
-    if (asker == null || change == null) {
+  /**
+   * Submits the pending membership change, which stays pending if the leader is not ready for it; returns whether an entry was appended.
+   */
+  private boolean submitPendingChange() {
+    if (proposer == null || change == null) {
       return false;
     }
-    long last = asker.core.status().lastIndex();
-    asker.notYet = false;
-    asker.step(change);
-    change = asker.notYet ? change : null;
-    return asker.core.status().lastIndex() > last;
+    long last = proposer.core.status().lastIndex();
+    proposer.wasNotReady = false;
+    proposer.step(change);
+    change = proposer.wasNotReady ? change : null;
+    return proposer.core.status().lastIndex() > last;
   }
 
-  /** Async: what rests on the writes alone leaves with them, what the core does next does not. */
+  /**
+   * Emulates etcd's append thread: completes asynchronous writes and sends the acknowledgements and votes that waited for them. Other messages stay in the outbox.
+   */
   private boolean appendThread(ScriptNode node) {
     int before = node.outbox.size();
     boolean done = node.appendThread();
@@ -214,7 +218,8 @@ final class Script {
     if (!node.hasReady()) {
       return false;
     }
-    // Here a candidate asks once its own vote is durable, there it asks at once.
+    // This core requests votes only once its own vote is durable, whereas etcd does so
+    // immediately.
     boolean durably = !async || node.core.status().role() == Role.CANDIDATE;
     for (ScriptNode.Outgoing out : node.ready(durably)) {
       Sent message = new Sent(node.id, out.to(), out.message());
@@ -229,7 +234,7 @@ final class Script {
       boolean quiet = true;
       for (long id : wanted) {
         quiet &= !ready(node(id));
-        quiet &= !askAgain();
+        quiet &= !submitPendingChange();
       }
       for (long id : wanted) {
         quiet &= !deliverTo(id, "");
@@ -269,19 +274,21 @@ final class Script {
         if (each.message() instanceof Message.PreVote && !checkQuorum) {
           node(id).pass(ELECTION_TICKS * HEARTBEAT.toNanos());
         }
-        node(id).step(new Input.Receive(each.from(), unprotected(each.message())));
+        node(id).step(new Input.Receive(each.from(), bypassStickiness(each.message())));
       }
     }
     return !due.isEmpty();
   }
 
-  private Message unprotected(Message message) {
-    return message instanceof Message.RequestVote ask && !checkQuorum
-        ? new Message.RequestVote(ask.term(), ask.lastIndex(), ask.lastTerm(), true)
+  private Message bypassStickiness(Message message) {
+    return message instanceof Message.RequestVote request && !checkQuorum
+        ? new Message.RequestVote(request.term(), request.lastIndex(), request.lastTerm(), true)
         : message;
   }
 
-  /** The term as etcd counts it; 1 is that of what a script begins with as well. */
+  /**
+   * Converts a term to etcd's numbering, in which the initial snapshot also has term 1.
+   */
   static long term(long term) {
     return Math.max(1, term - 1);
   }

@@ -22,7 +22,7 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * A node of a script: a core, its log, and what it has to say that its script has not let out yet.
+ * A node in an interaction script: a core, its log, and an outbox of messages that the script has not released yet.
  */
 final class ScriptNode implements Effects {
 
@@ -30,13 +30,17 @@ final class ScriptNode implements Effects {
     void on(List<EntryBatch> log);
   }
 
-  /** A message, and who gets it. */
+  /**
+   * A message and its recipient.
+   */
   record Outgoing(long to, Message message) {}
 
   final long id;
   final RaftCore core;
 
-  /** What is durable, and applied, in the words of the scripts. */
+  /**
+   * The durable entries, which etcd calls stable.
+   */
   final List<EntryBatch> stable = new ArrayList<>();
 
   final List<String> applied = new ArrayList<>();
@@ -44,7 +48,9 @@ final class ScriptNode implements Effects {
   private final Deque<Change> pending = new ArrayDeque<>();
   final List<Outgoing> outbox = new ArrayList<>();
 
-  /** Async: of each turn that was let out, its last write. */
+  /**
+   * With asynchronous writes, the number of the last write of each turn that waits to be persisted.
+   */
   final Deque<Long> turns = new ArrayDeque<>();
 
   private SnapshotMark snapshot;
@@ -53,7 +59,7 @@ final class ScriptNode implements Effects {
   private long persisted;
 
   /** Whether a change came before the leader had committed anything of its term. */
-  boolean notYet;
+  boolean wasNotReady;
 
   private long lastApplied;
   private long now;
@@ -64,17 +70,22 @@ final class ScriptNode implements Effects {
     Restored restored =
         new Restored(
             new HardState(1, 0), new LogIndex(start.index(), start.term(), start), start, 1, false);
-    // Two ticks more than the least: nobody campaigns by itself where a script does not tell it to.
+    // Adds two ticks to the election timeout, so that a node campaigns only when the script
+    // requests it.
     core = new RaftCore(config, restored, () -> 4 * config.heartbeatInterval().toNanos(), 0);
   }
 
-  /** An input, and the end of a turn: the scripts expect a message for each proposal. */
+  /**
+   * Processes an input and ends the turn, because the scripts expect one message per proposal.
+   */
   void step(Input input) {
     core.step(input, now, this);
     core.step(new Input.EndOfTurn(), now, this);
   }
 
-  /** An input whose turn goes on. */
+  /**
+   * Processes an input without ending the turn.
+   */
   void stepOnly(Input input) {
     core.step(input, now, this);
   }
@@ -92,7 +103,9 @@ final class ScriptNode implements Effects {
     return written > handedOver || !outbox.isEmpty();
   }
 
-  /** Lets out what there is; where {@code durably}, what was written is durable by then. */
+  /**
+   * Drains the outbox, like etcd's {@code Ready}. If {@code durably} is set, persists all writes first.
+   */
   List<Outgoing> ready(boolean durably) {
     if (durably) {
       handedOver = written;
@@ -117,7 +130,9 @@ final class ScriptNode implements Effects {
     }
   }
 
-  /** Async: the writes of the oldest turn become durable. */
+  /**
+   * Persists the asynchronous writes of the oldest turn; returns false if there are none.
+   */
   boolean appendThread() {
     if (turns.isEmpty()) {
       return false;
@@ -205,7 +220,7 @@ final class ScriptNode implements Effects {
 
   @Override
   public void refused(Refusal why) {
-    notYet |= why == Refusal.NOT_READY;
+    wasNotReady |= why == Refusal.NOT_READY;
   }
 
   @Override

@@ -11,8 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a case of an interaction script says happened: of each node the last hard state and the last
- * entries applied, and the messages it let out, all in words that both sides can be put into.
+ * The expected result of a case in an interaction script: each node's last hard state, last applied entry and sent messages, normalized for comparison with this implementation.
  */
 final class Transcript {
   private static final Pattern HANDLING = Pattern.compile("> (\\d+) handling Ready");
@@ -22,13 +21,17 @@ final class Transcript {
   private static final Pattern MESSAGE =
       Pattern.compile("\\s*(\\d+)->(\\d+) Msg(\\w+) Term:(\\d+) Log:(\\d+)/(\\d+)(.*)");
 
-  /** By node, as {@code term 1 vote 1 commit 3}. */
+  /**
+   * The last hard state of each node, in the form {@code term 1 vote 1 commit 3}.
+   */
   final Map<Long, String> hardStates = new TreeMap<>();
 
   /** By node, the last entry that it applied. */
   final Map<Long, String> applied = new TreeMap<>();
 
-  /** In order, of those kinds that both sides have. */
+  /**
+   * The sent messages in order, limited to the types that both implementations have.
+   */
   final List<String> messages = new ArrayList<>();
 
   private Transcript() {}
@@ -82,7 +85,9 @@ final class Transcript {
         .formatted(hard.group(1), hard.group(2) == null ? "0" : hard.group(2), hard.group(3));
   }
 
-  /** A line of a log, a state or a status without what only one side has. */
+  /**
+   * Removes the etcd-specific details from a line of expected output.
+   */
   static String plain(String line) {
     return line.replaceAll(" inactive| inflight=\\S+| pendingSnap=\\S+", "")
         .replaceAll("(StateSnapshot match=\\d+) next=\\d+", "$1")
@@ -121,7 +126,9 @@ final class Transcript {
     };
   }
 
-  /** A message of a core, in the same words; null for a kind that is not compared. */
+  /**
+   * Normalizes a message from the core; returns null for a type that is not compared.
+   */
   static @Nullable String message(Script.Sent sent) {
     String pair = sent.from() + "->" + sent.to() + " ";
     return switch (sent.message()) {
@@ -136,8 +143,8 @@ final class Transcript {
       case Message.AppendAck m -> pair + "has " + m.matchIndex();
       case Message.AppendReject m ->
           pair + "refused %d hint %d".formatted(m.previousIndex(), m.hintIndex());
-      case Message.RequestVote m -> pair + asked("vote", m.lastTerm(), m.lastIndex(), m.term());
-      case Message.PreVote m -> pair + asked("pre-vote", m.lastTerm(), m.lastIndex(), m.term());
+      case Message.RequestVote m -> pair + voteRequest("vote", m.lastTerm(), m.lastIndex(), m.term());
+      case Message.PreVote m -> pair + voteRequest("pre-vote", m.lastTerm(), m.lastIndex(), m.term());
       case Message.VoteReply m -> pair + (m.granted() ? "votes" : "no vote");
       case Message.PreVoteReply m -> pair + (m.granted() ? "pre-votes" : "no pre-vote");
       case Message.InstallSnapshot m -> pair + "snapshot";
@@ -145,7 +152,7 @@ final class Transcript {
     };
   }
 
-  private static String asked(String what, long lastTerm, long lastIndex, long term) {
+  private static String voteRequest(String what, long lastTerm, long lastIndex, long term) {
     return "%s %d/%d in %d".formatted(what, Script.term(lastTerm), lastIndex, term - 1);
   }
 }

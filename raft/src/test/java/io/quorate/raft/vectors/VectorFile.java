@@ -16,8 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Data-driven cases of etcd's raft library, read where they lie: a command with arguments, lines of
- * input, {@code ----}, the expected text up to a blank line.
+ * Parses the data-driven test files of etcd's raft library. A case consists of a command with arguments, input lines, the separator {@code ----}, and the expected output up to a blank line.
  */
 public final class VectorFile {
 
@@ -52,7 +51,9 @@ public final class VectorFile {
 
   private VectorFile() {}
 
-  /** All cases below {@code etcd-raft/FOLDER}, file by file; skips the test where they are not. */
+  /**
+   * Returns the cases of each file in {@code etcd-raft/FOLDER}. Skips the test if no vector directory is configured.
+   */
   public static List<List<Case>> inFolder(String folder) {
     String vectors = System.getProperty("quorate.vectors", "");
     assumeTrue(

@@ -53,14 +53,18 @@ public final class GroupTelemetry {
     return runner;
   }
 
-  /** The latest reading; null before the first. Any thread. */
+  /**
+   * Returns the latest reading, or null before the first. Thread-safe.
+   */
   @Nullable Reading reading() {
     return reading;
   }
 
-  /** The replica runs; on the group's thread, as {@link #tick}. */
-  public void begin(Replica itsReplica) {
-    replica = itsReplica;
+  /**
+   * Starts to sample the replica's status. Must be called on the consensus thread.
+   */
+  public void begin(Replica newReplica) {
+    replica = newReplica;
   }
 
   void tick(long nowNanos) {
@@ -72,10 +76,12 @@ public final class GroupTelemetry {
     }
   }
 
-  /** Passes changes on to {@code told}, and counts changes of the role; on the group's thread. */
-  public Consumer<RoleChange> roles(Consumer<RoleChange> told) {
+  /**
+   * Wraps a listener so that role changes are counted. The result must be called on the consensus thread.
+   */
+  public Consumer<RoleChange> roles(Consumer<RoleChange> downstream) {
     return change -> {
-      told.accept(change);
+      downstream.accept(change);
       if (change.role() != role) {
         role = change.role();
         String name = role.name().toLowerCase(Locale.ROOT);
@@ -87,7 +93,9 @@ public final class GroupTelemetry {
     };
   }
 
-  /** The same vault with its snapshots measured. */
+  /**
+   * Wraps a snapshot store so that its operations are measured.
+   */
   public SnapshotVault vault(SnapshotVault vault) {
     return new MeteredVault(vault, operation -> server.work(series.attributes(), operation));
   }
@@ -152,8 +160,8 @@ public final class GroupTelemetry {
   }
 
   private static void end(Span span, @Nullable Throwable why) {
-    OutcomeCounters.Ending ending = OutcomeCounters.of(why);
-    span.setAllAttributes(ending.with(Attributes.empty()));
+    OutcomeCounters.Outcome outcome = OutcomeCounters.of(why);
+    span.setAllAttributes(outcome.with(Attributes.empty()));
     if (why != null) {
       span.setStatus(StatusCode.ERROR, OutcomeCounters.cause(why).toString());
     }
@@ -167,25 +175,25 @@ public final class GroupTelemetry {
   }
 
   /**
-   * A future that completes like {@code call}, but only after {@code noted} has run: once a caller
+   * A future that completes like {@code call}, but only after {@code recorder} has run: once a caller
    * sees the result, the metrics include it.
    */
   private static <T> CompletableFuture<T> after(
-      CompletableFuture<T> call, Consumer<@Nullable Throwable> noted) {
-    CompletableFuture<T> told = new CompletableFuture<>();
+      CompletableFuture<T> call, Consumer<@Nullable Throwable> recorder) {
+    CompletableFuture<T> downstream = new CompletableFuture<>();
     var unused =
         call.whenComplete(
             (result, why) -> {
               try {
-                noted.accept(why);
+                recorder.accept(why);
               } finally {
                 if (why == null) {
-                  told.complete(result);
+                  downstream.complete(result);
                 } else {
-                  told.completeExceptionally(why);
+                  downstream.completeExceptionally(why);
                 }
               }
             });
-    return told;
+    return downstream;
   }
 }

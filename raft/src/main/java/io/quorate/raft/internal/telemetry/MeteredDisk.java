@@ -22,7 +22,7 @@ final class MeteredDisk implements ForwardingDisk {
   private final Attributes node;
 
   /** The files with a running fsync, and when it began. */
-  private final Map<DiskFile, Long> underWay = new ConcurrentHashMap<>();
+  private final Map<DiskFile, Long> inFlight = new ConcurrentHashMap<>();
 
   MeteredDisk(Disk disk, RaftMetrics metrics, Ticker ticker, Attributes node) {
     this.disk = disk;
@@ -34,12 +34,12 @@ final class MeteredDisk implements ForwardingDisk {
   /** How long the oldest running fsync has taken so far; 0 if none is running. */
   long longestWaitNanos() {
     long now = ticker.nanos();
-    return underWay.values().stream().mapToLong(since -> now - since).max().orElse(0);
+    return inFlight.values().stream().mapToLong(since -> now - since).max().orElse(0);
   }
 
   private void measure(DiskFile file) throws IOException {
     long began = ticker.nanos();
-    underWay.put(file, began);
+    inFlight.put(file, began);
     Attributes attributes = node;
     try {
       file.force();
@@ -47,7 +47,7 @@ final class MeteredDisk implements ForwardingDisk {
       attributes = node.toBuilder().put(RaftAttributes.ERROR_TYPE, e.getClass().getName()).build();
       throw e;
     } finally {
-      underWay.remove(file);
+      inFlight.remove(file);
       metrics.forceDuration.record((ticker.nanos() - began) / 1e9, attributes);
     }
   }

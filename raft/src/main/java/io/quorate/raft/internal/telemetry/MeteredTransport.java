@@ -16,9 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /**
- * Measures a transport's losses and snapshots. Messages are passed through.
- *
- * @param works starts the measurement of a snapshot operation, by group and name
+ * A transport decorator that counts message losses and measures snapshot transfers.
+ * @param works starts the measurement of a snapshot operation, given the group and the operation's name
  */
 record MeteredTransport(
     Transport transport,
@@ -72,14 +71,14 @@ record MeteredTransport(
   }
 
   @Override
-  public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question) {
-    return call(group, to, question, IdentityStamp.ABSENT);
+  public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer request) {
+    return call(group, to, request, IdentityStamp.ABSENT);
   }
 
   @Override
-  public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question, long stamp) {
+  public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer request, long stamp) {
     Span.current().setAttribute(RaftAttributes.PEER, Long.toUnsignedString(to));
-    return transport.call(group, to, question, stamp);
+    return transport.call(group, to, request, stamp);
   }
 
   @Override
@@ -105,8 +104,8 @@ record MeteredTransport(
     }
 
     @Override
-    public void receiveTogether(Runnable passing) {
-      receiver.receiveTogether(passing);
+    public void receiveTogether(Runnable deliveries) {
+      receiver.receiveTogether(deliveries);
     }
 
     @Override
@@ -132,14 +131,14 @@ record MeteredTransport(
     }
 
     @Override
-    public CompletableFuture<ByteBuffer> answer(int group, long from, ByteBuffer question) {
-      return receiver.answer(group, from, question);
+    public CompletableFuture<ByteBuffer> answer(int group, long from, ByteBuffer request) {
+      return receiver.answer(group, from, request);
     }
 
     @Override
     public CompletableFuture<ByteBuffer> answer(
-        int group, long from, ByteBuffer question, long stamp) {
-      return receiver.answer(group, from, question, stamp);
+        int group, long from, ByteBuffer request, long stamp) {
+      return receiver.answer(group, from, request, stamp);
     }
   }
 

@@ -87,7 +87,9 @@ record MeteredVault(SnapshotVault vault, Function<String, SnapshotWork> works)
     }
   }
 
-  /** Restoring is over when it is closed, or cannot be read. */
+  /**
+   * Measures a restore, which ends when the stream is closed or a read fails.
+   */
   private static final class Read extends FilterInputStream {
     private final SnapshotWork work;
 

@@ -31,7 +31,7 @@ final class OutcomeCounters {
    *
    * @param error the reason of a failure; null for success
    */
-  record Ending(String outcome, @Nullable String error) {
+  record Outcome(String outcome, @Nullable String error) {
     Attributes with(Attributes base) {
       AttributesBuilder all = base.toBuilder().put(RaftAttributes.OUTCOME, outcome);
       return error == null ? all.build() : all.put(RaftAttributes.ERROR_TYPE, error).build();
@@ -41,14 +41,14 @@ final class OutcomeCounters {
   /** The number of calls with one outcome. */
   private record Count(Attributes attributes, LongAdder number) {}
 
-  private static final Ending DONE = new Ending("done", null);
-  private static final Ending SUPERSEDED = new Ending("superseded", "superseded");
-  private static final Ending UNKNOWN = new Ending("unknown", "unknown");
-  private static final Ending STOPPED = new Ending("stopped", "stopped");
+  private static final Outcome DONE = new Outcome("done", null);
+  private static final Outcome SUPERSEDED = new Outcome("superseded", "superseded");
+  private static final Outcome UNKNOWN = new Outcome("unknown", "unknown");
+  private static final Outcome STOPPED = new Outcome("stopped", "stopped");
 
   private final Ticker ticker;
   private final DoubleHistogram durations;
-  private final Map<Ending, Count> counts = new ConcurrentHashMap<>();
+  private final Map<Outcome, Count> counts = new ConcurrentHashMap<>();
   private final Attributes base;
   private final Count done;
   private final AtomicBoolean due = new AtomicBoolean(true);
@@ -60,19 +60,19 @@ final class OutcomeCounters {
     done = new Count(DONE.with(base), new LongAdder());
   }
 
-  private static Ending refused(Refusal why) {
-    return new Ending("refused", why.name().toLowerCase(Locale.ROOT));
+  private static Outcome refused(Refusal why) {
+    return new Outcome("refused", why.name().toLowerCase(Locale.ROOT));
   }
 
   /** The outcome of a call that failed with {@code why}; null stands for success. */
-  static Ending of(@Nullable Throwable why) {
+  static Outcome of(@Nullable Throwable why) {
     return switch (why == null ? null : cause(why)) {
       case null -> DONE;
       case RaftException.Refused refused -> refused(refused.why());
       case RaftException.Superseded superseded -> SUPERSEDED;
       case RaftException.Unknown unknown -> UNKNOWN;
       case RaftException.Stopped stopped -> STOPPED;
-      case Throwable other -> new Ending("failed", other.getClass().getName());
+      case Throwable other -> new Outcome("failed", other.getClass().getName());
     };
   }
 
@@ -82,17 +82,23 @@ final class OutcomeCounters {
     return cause == null ? why : cause;
   }
 
-  /** A tick: the next call may be timed. */
+  /**
+   * Selects the next call for timing.
+   */
   void tick() {
     due.set(true);
   }
 
-  /** A call begins; returns the value to pass to {@link #end}. */
+  /**
+   * Records the start of a call; returns the value to pass to {@link #end}.
+   */
   long begin() {
     return due.get() && due.compareAndSet(true, false) ? ticker.nanos() : UNTIMED;
   }
 
-  /** A call has ended. */
+  /**
+   * Counts a completed call, and records its duration if it was sampled.
+   */
   void end(long beganNanos, @Nullable Throwable why) {
     Count count =
         why == null

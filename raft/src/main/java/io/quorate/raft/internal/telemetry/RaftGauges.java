@@ -90,7 +90,9 @@ final class RaftGauges {
             .buildObserver());
   }
 
-  /** For amounts whose sum over nodes or groups has a meaning. */
+  /**
+   * Creates an instrument for values that can be summed across nodes or groups.
+   */
   private ObservableLongMeasurement upDownCounter(String name, String unit, String description) {
     return added(
         meter
@@ -132,7 +134,7 @@ final class RaftGauges {
    * Calls {@code report}, which writes to these instruments, whenever metrics are collected, until
    * closed.
    */
-  BatchCallback ask(Runnable report) {
+  BatchCallback registerCallback(Runnable report) {
     ObservableMeasurement[] others =
         all.subList(1, all.size()).toArray(ObservableMeasurement[]::new);
     return meter.batchCallback(report, all.getFirst(), others);

@@ -12,7 +12,9 @@ import io.opentelemetry.api.common.Attributes;
 record Series(
     Attributes attributes, boolean own, OutcomeCounters proposals, OutcomeCounters reads) {
 
-  /** Time has passed. */
+  /**
+   * Selects the next proposal and the next read for timing.
+   */
   void tick() {
     proposals.tick();
     reads.tick();

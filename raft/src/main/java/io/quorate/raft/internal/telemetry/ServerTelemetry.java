@@ -19,8 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The telemetry of one server: its disk, its transport and its groups. All methods may be called by
- * any thread but {@link #tick}.
+ * The telemetry of one server: its disk, its transport and its groups. Thread-safe, except for {@link #tick}.
  */
 public final class ServerTelemetry implements AutoCloseable {
   private static final String SCOPE = "io.quorate.raft";
@@ -68,20 +67,26 @@ public final class ServerTelemetry implements AutoCloseable {
         new OutcomeCounters(ticker, metrics.readDuration, attributes));
   }
 
-  /** The log's disk, measured. */
+  /**
+   * Returns the instrumented disk of the log.
+   */
   public Disk disk() {
     return disk;
   }
 
-  /** Returns the transport, measured, and starts to report the gauges. */
+  /**
+   * Starts to report the gauges, and returns the instrumented transport.
+   */
   public Transport begin(Transport transport) {
-    reporting = gauges.ask(this::report);
+    reporting = gauges.registerCallback(this::report);
     return new MeteredTransport(transport, metrics, node, this::work);
   }
 
-  /** The same, and reports the space of the log. */
-  public Transport begin(Transport transport, RaftStore itsStore) {
-    store = itsStore;
+  /**
+   * Like {@link #begin(Transport)}, but also reports the disk usage of the store.
+   */
+  public Transport begin(Transport transport, RaftStore raftStore) {
+    store = raftStore;
     return begin(transport);
   }
 
@@ -99,7 +104,9 @@ public final class ServerTelemetry implements AutoCloseable {
     return telemetry;
   }
 
-  /** Time has passed; on the thread of the groups. */
+  /**
+   * Samples the groups. Must be called on the consensus thread.
+   */
   public void tick() {
     long now = ticker.nanos();
     others.tick();

@@ -29,9 +29,8 @@ final class SnapshotWork {
   }
 
   /**
-   * The operation has ended. Only the first call counts.
-   *
-   * @param error the reason of a failure; null for success
+   * Records the end of the operation. Later calls are ignored.
+   * @param error the reason for a failure; null for success
    */
   void end(@Nullable String error) {
     if (over) {

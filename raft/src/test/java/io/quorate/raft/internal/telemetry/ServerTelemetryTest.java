@@ -24,17 +24,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What is counted and timed, without nodes, by a clock of the test. */
+/**
+ * Tests counters and timers with a manual clock and no running nodes.
+ */
 class ServerTelemetryTest {
   private static final Attributes NODE = Attributes.of(RaftAttributes.NODE, "7");
 
   private final Exported exported = new Exported();
   private final AtomicLong nanos = new AtomicLong(-5);
-  private final EventLoop lane = EventLoop.plain("test", why -> {});
+  private final EventLoop loop = EventLoop.plain("test", why -> {});
 
   @AfterEach
   void close() {
-    lane.close();
+    loop.close();
     exported.close();
   }
 
@@ -46,7 +48,7 @@ class ServerTelemetryTest {
   }
 
   private GroupTelemetry group(ServerTelemetry of, int number) {
-    return of.group(number, new GroupRunner(lane, Ticker.system(), 1, 1, lane));
+    return of.group(number, new GroupRunner(loop, Ticker.system(), 1, 1, loop));
   }
 
   private static Attributes done(String group) {
@@ -58,14 +60,14 @@ class ServerTelemetryTest {
 
   private void propose(GroupTelemetry group, long takesNanos) {
     CompletableFuture<byte[]> result = new CompletableFuture<>();
-    CompletableFuture<byte[]> told = group.propose(() -> result);
+    CompletableFuture<byte[]> observed = group.propose(() -> result);
     nanos.addAndGet(takesNanos);
     result.complete(new byte[1]);
-    assertThat(told).isCompleted();
+    assertThat(observed).isCompleted();
   }
 
   @Test
-  void all_proposals_are_counted_and_one_a_tick_is_timed() {
+  void all_proposals_are_counted_and_one_per_tick_is_timed() {
     try (ServerTelemetry telemetry = telemetry(new SimDisk())) {
       GroupTelemetry group = group(telemetry, 3);
       propose(group, 1_000_000);
@@ -98,22 +100,22 @@ class ServerTelemetryTest {
   }
 
   @Test
-  void each_way_to_fail_has_its_name() {
-    assertThat(OutcomeCounters.of(null)).isEqualTo(new OutcomeCounters.Ending("done", null));
+  void each_failure_maps_to_an_outcome_and_an_error_type() {
+    assertThat(OutcomeCounters.of(null)).isEqualTo(new OutcomeCounters.Outcome("done", null));
     assertThat(OutcomeCounters.of(new RaftException.Refused(Refusal.NO_ROOM, 1)))
-        .isEqualTo(new OutcomeCounters.Ending("refused", "no_room"));
+        .isEqualTo(new OutcomeCounters.Outcome("refused", "no_room"));
     assertThat(OutcomeCounters.of(new RaftException.Superseded(1)))
-        .isEqualTo(new OutcomeCounters.Ending("superseded", "superseded"));
+        .isEqualTo(new OutcomeCounters.Outcome("superseded", "superseded"));
     assertThat(OutcomeCounters.of(new RaftException.Unknown("x", null)))
-        .isEqualTo(new OutcomeCounters.Ending("unknown", "unknown"));
+        .isEqualTo(new OutcomeCounters.Outcome("unknown", "unknown"));
     assertThat(OutcomeCounters.of(new RaftException.Stopped("x", null)))
-        .isEqualTo(new OutcomeCounters.Ending("stopped", "stopped"));
+        .isEqualTo(new OutcomeCounters.Outcome("stopped", "stopped"));
     assertThat(OutcomeCounters.of(new IllegalStateException("of a lookup")))
-        .isEqualTo(new OutcomeCounters.Ending("failed", "java.lang.IllegalStateException"));
+        .isEqualTo(new OutcomeCounters.Outcome("failed", "java.lang.IllegalStateException"));
   }
 
   @Test
-  void a_force_shows_for_how_long_it_has_been_under_way_before_it_is_over() throws Exception {
+  void the_duration_of_an_fsync_is_reported_while_it_is_running() throws Exception {
     SimDisk disk = new SimDisk();
     AtomicReference<Number> within = new AtomicReference<>(0);
     try (ServerTelemetry telemetry = telemetry(disk)) {

@@ -12,20 +12,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes that come back with less than they acknowledged, and nodes that get a used id. */
-class StartExchangeTest {
+/**
+ * Tests the start handshake with nodes that restart with lost data or reuse the id of a removed node.
+ */
+class IncarnationHandshakeTest {
   private static final Duration LONG = Duration.ofSeconds(5);
 
-  /** Three nodes that keep their starts; node 1 leads. */
+  /**
+   * Returns three nodes with the handshake enabled, led by node 1.
+   */
   private static CoreCluster group() {
     CoreCluster group = CoreCluster.of(3);
-    group.nodes.values().forEach(CoreNode::keepingStarts);
+    group.nodes.values().forEach(CoreNode::withStartHistory);
     return group.settle().elect(1);
   }
 
-  /** A crash must not leave a node that neither may lead alone nor knows that it has no voters. */
+  /**
+   * If the flag were cleared earlier, a crash could lose the new configuration and leave the node unable to win an election.
+   */
   @Test
-  void a_node_may_lead_alone_until_the_new_membership_is_committed() {
+  void forced_recovery_lasts_until_the_new_membership_is_committed() {
     SnapshotMark beginning = SnapshotMark.beginning(Membership.of(1, 4, 5));
     OneCore node =
         new OneCore(
@@ -46,7 +52,7 @@ class StartExchangeTest {
   }
 
   private static long changes(CoreCluster group) {
-    return group.leading().log().stream().filter(text -> text.contains("voters")).count();
+    return group.requireLeader().log().stream().filter(text -> text.contains("voters")).count();
   }
 
   @Test
@@ -60,10 +66,12 @@ class StartExchangeTest {
     assertThat(changes(group)).isZero();
   }
 
-  /** Boots that are lower than, next to and higher than the one of the last start. */
+  /**
+   * The new boot number may be lower or higher than the previous one.
+   */
   @ParameterizedTest
   @ValueSource(longs = {1, 50, 1_000})
-  void a_voter_with_an_empty_disk_is_taken_in_again(long boot) {
+  void a_voter_with_a_wiped_disk_is_readmitted(long boot) {
     CoreCluster group = group();
     group.node(3).restart();
     group.propose(1, 1).advance(Duration.ofSeconds(1));
@@ -74,28 +82,28 @@ class StartExchangeTest {
     group.advance(LONG);
     assertThat(group.node(3).status().inDoubt()).isFalse();
     assertThat(group.node(3).log()).isEqualTo(group.node(1).log());
-    assertThat(group.leading().status().membership()).isEqualTo(Membership.of(1, 2, 3));
+    assertThat(group.requireLeader().status().membership()).isEqualTo(Membership.of(1, 2, 3));
 
     group.node(1).crash();
     group.advance(LONG);
     assertThat(group.leader()).isNotNull();
-    group.propose(group.leading().id(), 1).settle();
-    assertThat(group.leading().status().commitIndex())
-        .isEqualTo(group.leading().status().lastIndex());
+    group.propose(group.requireLeader().id(), 1).settle();
+    assertThat(group.requireLeader().status().commitIndex())
+        .isEqualTo(group.requireLeader().status().lastIndex());
   }
 
   @Test
-  void one_of_two_voters_is_taken_in_again_by_the_other() {
+  void one_of_two_voters_is_readmitted_by_the_other() {
     CoreCluster group = CoreCluster.of(2);
-    group.nodes.values().forEach(CoreNode::keepingStarts);
+    group.nodes.values().forEach(CoreNode::withStartHistory);
     group.settle().elect(1).propose(1, 1).settle();
 
     group.node(2).restartFromCopy(1);
     group.node(1).restart();
     group.advance(LONG);
-    assertThat(group.leading().id()).isEqualTo(1);
+    assertThat(group.requireLeader().id()).isEqualTo(1);
     assertThat(group.node(2).log()).isEqualTo(group.node(1).log());
-    assertThat(group.leading().status().membership()).isEqualTo(Membership.of(1, 2));
+    assertThat(group.requireLeader().status().membership()).isEqualTo(Membership.of(1, 2));
     assertThat(group.node(2).status().inDoubt()).isFalse();
   }
 
@@ -103,7 +111,7 @@ class StartExchangeTest {
   void a_leader_that_learns_that_it_has_lost_data_steps_down() {
     CoreCluster group =
         new CoreCluster(Membership.of(NodeIds.of(1), NodeIds.of(2)), config -> config);
-    group.nodes.values().forEach(CoreNode::keepingStarts);
+    group.nodes.values().forEach(CoreNode::withStartHistory);
     group.settle().elect(1).propose(1, 3).settle();
 
     group.isolate(1);
@@ -117,7 +125,7 @@ class StartExchangeTest {
   }
 
   @Test
-  void a_copy_from_just_before_the_last_start_is_noticed() {
+  void restoring_a_backup_from_before_the_last_restart_is_detected() {
     CoreCluster group = group();
     group.node(3).copyDisk();
     group.node(3).restart();
@@ -130,7 +138,7 @@ class StartExchangeTest {
 
   /** An entry is on 1 and 3 only; then 3 loses its disk, and 1 cannot be reached. */
   @Test
-  void what_only_a_lost_disk_had_is_not_overwritten_by_a_new_leader() {
+  void a_wiped_voter_does_not_help_elect_a_leader_that_lacks_a_committed_entry() {
     CoreCluster group = group();
     group.isolate(2);
     group.propose(1, 1).settle();
@@ -145,27 +153,27 @@ class StartExchangeTest {
 
     group.heal();
     group.advance(LONG);
-    assertThat(group.leading().status().commitIndex()).isGreaterThan(committed);
-    assertThat(group.leading().status().membership()).isEqualTo(Membership.of(1, 2, 3));
+    assertThat(group.requireLeader().status().commitIndex()).isGreaterThan(committed);
+    assertThat(group.requireLeader().status().membership()).isEqualTo(Membership.of(1, 2, 3));
   }
 
   @Test
-  void a_new_node_under_a_used_id_waits_until_it_knows_todays_members() {
+  void a_node_with_a_reused_id_does_not_campaign_in_an_obsolete_configuration() {
     CoreCluster group = CoreCluster.of(1, config -> config.messageBytesMax(1));
-    group.node(1).keepingStarts();
+    group.node(1).withStartHistory();
     group.settle().elect(1);
     for (long id = 2; id <= 3; id++) {
-      group.add(id, SnapshotMark.beginning(Membership.NONE)).keepingStarts();
+      group.add(id, SnapshotMark.beginning(Membership.NONE)).withStartHistory();
       group.change(1, new MembershipChange.Join(id)).advance(Duration.ofSeconds(1));
     }
     group.change(1, new MembershipChange.Remove(1)).advance(LONG);
-    long leader = group.leading().id();
+    long leader = group.requireLeader().id();
     group.node(1).crash();
 
-    CoreNode fresh = group.add(1, SnapshotMark.beginning(Membership.NONE)).keepingStarts();
-    long joined = group.leading().status().lastIndex();
+    CoreNode fresh = group.add(1, SnapshotMark.beginning(Membership.NONE)).withStartHistory();
+    long joined = group.requireLeader().status().lastIndex();
     group.change(leader, new MembershipChange.Join(1));
-    // It gets the oldest entries, in which it is the only voter, and no more.
+    // The new node receives only the oldest entries, in which its id is the only voter.
     group.cut(
         envelope ->
             envelope.to() == 1
@@ -181,12 +189,14 @@ class StartExchangeTest {
 
     group.heal();
     group.advance(LONG);
-    assertThat(group.leading().status().membership()).isEqualTo(Membership.of(1, 2, 3));
+    assertThat(group.requireLeader().status().membership()).isEqualTo(Membership.of(1, 2, 3));
     assertThat(changes(group)).as("no false alarm").isEqualTo(11);
   }
 
-  /** Node 1 of three, in its start 7, which knows start 100 of node 2. */
-  private static OneCore keepingStarts() {
+  /**
+   * Returns node 1 of three with boot number 7, which has recorded boot 100 for node 2.
+   */
+  private static OneCore withStartHistory() {
     SnapshotMark start = SnapshotMark.beginning(Membership.of(1, 2, 3));
     Starts starts = Starts.NONE.started(7).with(2, new Starts.Known(100, 0));
     Restored restored =
@@ -194,29 +204,29 @@ class StartExchangeTest {
     return new OneCore(OneCore.plain(1).build(), restored).tick(Duration.ZERO);
   }
 
-  private static StartMessage answer(long at) {
+  private static StartMessage reply(long at) {
     return new StartMessage.StartKnown(0, 7, at, false);
   }
 
   @Test
-  void a_node_of_an_older_release_is_told_again_until_it_stores_the_start() {
-    OneCore one = keepingStarts();
+  void the_handshake_is_retried_until_an_older_peer_is_upgraded() {
+    OneCore one = withStartHistory();
     StartMessage.Started started = new StartMessage.Started(0, 7, 0, 0, false, 0);
     assertThat(one.take()).contains("to 2: " + started, "to 3: " + started);
 
-    one.receive(2, answer(StartMessage.StartKnown.NOT_STORED)).receive(3, answer(0));
+    one.receive(2, reply(StartMessage.StartKnown.NOT_STORED)).receive(3, reply(0));
     one.forget().tick(OneCore.ELECTION.dividedBy(2));
     assertThat(one.take()).doesNotContain("to 2: " + started);
     one.tick(OneCore.ELECTION.dividedBy(2));
     assertThat(one.take()).contains("to 2: " + started).doesNotContain("to 3: " + started);
 
-    one.receive(2, answer(0)).forget().tick(OneCore.ELECTION);
+    one.receive(2, reply(0)).forget().tick(OneCore.ELECTION);
     assertThat(one.take()).noneMatch(line -> line.startsWith("to 2: Started"));
   }
 
   @Test
-  void a_node_that_runs_an_older_release_again_counts_though_it_announces_nothing() {
-    OneCore one = keepingStarts().receive(2, answer(0)).receive(3, answer(0)).elected();
+  void acknowledgements_from_a_downgraded_peer_count_without_a_handshake() {
+    OneCore one = withStartHistory().receive(2, reply(0)).receive(3, reply(0)).elected();
     one.endTurn();
     Message ack = new Message.AppendAck(one.term(), 1, 0, 101);
     one.receive(2, ack);
@@ -224,7 +234,7 @@ class StartExchangeTest {
 
     one.forget().tick(OneCore.HEARTBEAT);
     assertThat(one.take()).anyMatch(line -> line.startsWith("to 2: Started"));
-    one.receive(2, answer(StartMessage.StartKnown.NOT_STORED)).receive(2, ack);
+    one.receive(2, reply(StartMessage.StartKnown.NOT_STORED)).receive(2, ack);
     assertThat(one.follower(2).match()).isEqualTo(1);
   }
 }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class SurveyTest {
+final class GroupDiagnosisTest {
   private static final Map<String, String> MEMBERS =
       Map.of("1", NodeReport.VOTER, "2", NodeReport.VOTER);
   private static final NodeReport FOLLOWER = report("2", "follower", Map.of());
@@ -25,7 +25,7 @@ final class SurveyTest {
   }
 
   @Test
-  void a_node_is_returning_while_it_answers_and_the_leader_has_not_heard_it() {
+  void a_node_is_returning_if_it_responds_but_the_leader_considers_it_inactive() {
     assertThat(survey(NodeReport.SILENT, true).isAnyReturning()).isTrue();
     assertThat(survey(NodeReport.SILENT, false).isAnyReturning()).isFalse();
     assertThat(survey("replicate", true).isAnyReturning()).isFalse();

@@ -22,10 +22,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An event loop whose turns other threads may run. */
+/**
+ * Tests the event loop, including turns that run on a calling thread or on the stand-in executor.
+ */
 @Timeout(300)
 @Tag("repeat")
-class LaneTest {
+class EventLoopTest {
   private static final int CALLERS = 4;
   private static final int TASKS = 20_000;
 
@@ -39,8 +41,10 @@ class LaneTest {
     assertThat(failures).isEmpty();
   }
 
-  /** Lends this thread until the loop takes it: its own goes to sleep at some time. */
-  private void lendUntilTaken(Runnable task) {
+  /**
+   * Retries until the task runs on the calling thread, which requires the loop thread to be parked.
+   */
+  private void runOnCallerThread(Runnable task) {
     await().until(() -> lend(task), caller::equals);
   }
 
@@ -60,19 +64,19 @@ class LaneTest {
   }
 
   @Test
-  void a_sleeping_loop_runs_tasks_on_the_thread_that_is_lent() {
+  void an_idle_loop_runs_tasks_on_the_calling_thread() {
     AtomicBoolean ran = new AtomicBoolean();
 
-    lendUntilTaken(() -> ran.set(true));
+    runOnCallerThread(() -> ran.set(true));
 
     assertThat(ran).isTrue();
   }
 
   @Test
-  void a_task_of_a_lent_thread_may_lend_again_and_is_not_interrupted() {
+  void a_nested_task_runs_after_the_current_task() {
     List<String> order = new ArrayList<>();
 
-    lendUntilTaken(
+    runOnCallerThread(
         () -> {
           loop.lend(() -> loop.execute(() -> order.add("inner")));
           order.add("outer");
@@ -100,8 +104,8 @@ class LaneTest {
   }
 
   @Test
-  void a_loop_is_closed_by_a_task_of_a_lent_thread() {
-    lendUntilTaken(loop::close);
+  void a_task_on_the_calling_thread_can_close_the_loop() {
+    runOnCallerThread(loop::close);
 
     loop.close();
     CompletableFuture<Thread> late = new CompletableFuture<>();
@@ -115,7 +119,7 @@ class LaneTest {
   }
 
   @Test
-  void a_sleeping_loop_has_its_stand_in_woken() {
+  void an_idle_loop_runs_tasks_on_the_stand_in_executor() {
     ExecutorService standIn = Executors.newSingleThreadExecutor();
     try (standIn;
         EventLoop pulsing = withStandIn(Duration.ofHours(1), standIn)) {
@@ -129,7 +133,7 @@ class LaneTest {
   }
 
   @Test
-  void the_tasks_of_a_busy_stand_in_run_at_the_next_tick() {
+  void tasks_run_at_the_next_tick_if_the_stand_in_is_busy() {
     List<Runnable> never = new CopyOnWriteArrayList<>();
     try (EventLoop pulsing = withStandIn(Duration.ofMillis(1), never::add)) {
       await()
@@ -139,12 +143,12 @@ class LaneTest {
                 return !never.isEmpty();
               });
       CompletableFuture.runAsync(() -> {}, pulsing).join();
-      never.forEach(Runnable::run); // Late, when the tasks have run: nothing is left to do.
+      never.forEach(Runnable::run); // The delayed turns find an empty queue.
     }
   }
 
   @Test
-  void a_loop_outlives_its_stand_in() {
+  void the_loop_keeps_running_after_the_stand_in_shuts_down() {
     ExecutorService standIn = Executors.newSingleThreadExecutor();
     standIn.shutdown();
     try (EventLoop pulsing = withStandIn(Duration.ofHours(1), standIn)) {
@@ -154,7 +158,9 @@ class LaneTest {
     }
   }
 
-  /** Counts without any lock: a lost task or two at once would give a wrong number. */
+  /**
+   * The counters are unsynchronized, so lost or concurrent tasks would produce a wrong total.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void tasks_and_ticks_of_all_threads_run_one_at_a_time(boolean hasStandIn) throws Exception {
@@ -196,9 +202,8 @@ class LaneTest {
     assertThat(tasks[1]).isPositive();
   }
 
-  /** A loop with a timer ticks although all its turns are run by others. */
   @Test
-  void ticks_go_on_beside_a_lent_thread() {
+  void ticks_continue_while_callers_run_the_turns() {
     CountDownLatch ticks = new CountDownLatch(100);
     try (EventLoop pulsing =
         EventLoop.pulsing(

@@ -9,8 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A node that may have lost what it acknowledged, and when it is whole again. */
-class DoubtTest {
+/**
+ * Tests the recovery of a node that is in doubt, meaning that it may have lost acknowledged entries.
+ */
+class InDoubtRecoveryTest {
 
   private static OneCore inDoubt() {
     return OneCore.withLog(config -> config, new HardState(2, 0), 3, true, 1, 2).forget();
@@ -40,7 +42,7 @@ class DoubtTest {
   }
 
   @Test
-  void doubt_ends_once_all_that_is_committed_in_the_leaders_term_is_durable() {
+  void a_node_recovers_once_it_has_persisted_a_commit_of_the_leaders_term() {
     OneCore node = inDoubt();
 
     node.receive(2, append(3, 3, 3, OneCore.batch(3, 3, 1)));
@@ -64,7 +66,7 @@ class DoubtTest {
   }
 
   @Test
-  void a_leader_that_knows_of_an_earlier_start_ends_no_doubt() {
+  void an_append_with_a_stale_boot_number_does_not_complete_recovery() {
     OneCore node = inDoubt();
 
     node.receive(2, append(3, 3, 0, OneCore.batch(3, 3, 1))).persistAll();
@@ -75,7 +77,7 @@ class DoubtTest {
   }
 
   @Test
-  void what_is_committed_in_an_earlier_term_ends_no_doubt() {
+  void a_commit_index_from_an_earlier_term_does_not_complete_recovery() {
     OneCore node = inDoubt();
 
     node.receive(2, append(3, 2, 3)).persistAll();
@@ -84,7 +86,7 @@ class DoubtTest {
   }
 
   @Test
-  void what_the_message_does_not_reach_ends_no_doubt() {
+  void a_commit_index_beyond_the_received_entries_does_not_complete_recovery() {
     OneCore node = inDoubt();
 
     node.receive(2, append(3, 4, 3, OneCore.batch(3, 3, 1))).persistAll();
@@ -95,7 +97,7 @@ class DoubtTest {
   }
 
   @Test
-  void a_snapshot_alone_ends_no_doubt() {
+  void a_snapshot_alone_does_not_complete_recovery() {
     OneCore node = inDoubt();
 
     node.receive(
@@ -108,7 +110,7 @@ class DoubtTest {
   }
 
   @Test
-  void a_leader_believes_no_acknowledgement_of_an_earlier_start() {
+  void a_leader_ignores_acknowledgements_from_before_a_restart() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.propose(1).endTurn().persistAll().forget();
 
@@ -122,7 +124,7 @@ class DoubtTest {
   }
 
   @Test
-  void an_acknowledgement_that_was_lost_with_its_entries_counts_for_nothing() {
+  void a_node_recovers_despite_a_delayed_acknowledgement_of_an_entry_it_lost() {
     CoreCluster group = CoreCluster.of(3).elect(1);
     group.cut(
         envelope ->
@@ -132,7 +134,7 @@ class DoubtTest {
     group.propose(1, 1).settle();
     CoreCluster.Envelope late = new CoreCluster.Envelope(2, 1, new Message.AppendAck(1, 2, 1, 1));
 
-    // Node 2 loses the entry that it is about to have acknowledged, and starts again in doubt.
+    // Node 2 loses the entry while its acknowledgement is delayed, and restarts in doubt.
     group.node(2).crashLosing(1);
     group.node(2).start(true);
     group.cut(envelope -> envelope.to() == 3 || envelope.from() == 3);
@@ -146,11 +148,11 @@ class DoubtTest {
     group.heal();
     group.advance(Duration.ofSeconds(1));
     assertThat(group.node(2).log()).isEqualTo(group.node(1).log());
-    assertThat(group.node(2).told).containsExactly("doubt over");
+    assertThat(group.node(2).events).containsExactly("doubt over");
   }
 
   @Test
-  void a_node_in_doubt_tells_its_leader_with_every_heartbeat() {
+  void a_node_in_doubt_reports_its_restart_on_every_heartbeat() {
     OneCore node = inDoubt();
 
     node.receive(2, new Message.Heartbeat(2, 1, 0));
@@ -162,7 +164,7 @@ class DoubtTest {
   }
 
   @Test
-  void a_leader_that_is_told_of_a_new_start_asks_where_the_log_ends() {
+  void a_leader_probes_the_log_of_a_restarted_follower() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.propose(1).endTurn().persistAll().ack(2, 2).forget();
 
@@ -174,7 +176,7 @@ class DoubtTest {
   }
 
   @Test
-  void a_leader_answers_a_node_that_has_all_and_does_not_know_that_its_start_is_known() {
+  void a_leader_confirms_the_boot_number_of_an_up_to_date_follower() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.receive(2, new Message.AppendAck(1, 1, 1, 2)).endTurn().forget();
 
@@ -183,7 +185,7 @@ class DoubtTest {
   }
 
   @Test
-  void a_group_of_nodes_in_doubt_waits_rather_than_forgets() {
+  void no_leader_is_elected_while_a_majority_is_in_doubt() {
     CoreCluster group = CoreCluster.of(3).elect(1).propose(1, 3).settle();
     group
         .nodes
@@ -199,7 +201,7 @@ class DoubtTest {
   }
 
   @Test
-  void one_node_in_doubt_is_filled_up_by_the_others() {
+  void the_leader_repairs_the_log_of_a_node_in_doubt() {
     CoreCluster group = CoreCluster.of(3).elect(1).propose(1, 3).settle();
     group.node(3).crashLosing(2);
     group.node(3).start(true);

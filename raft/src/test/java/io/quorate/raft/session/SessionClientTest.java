@@ -18,11 +18,15 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a session's client says of a command when not all goes well. */
-final class SessionDoubtTest {
+/**
+ * Tests the outcomes that a session client reports after lost responses, rejections and session expiry.
+ */
+final class SessionClientTest {
   private static final Duration PAUSE = Duration.ofMillis(1);
 
-  /** Counts what it is told. */
+  /**
+   * Counts the applied commands.
+   */
   private static final class Counter implements StateMachine {
     int count;
 
@@ -47,8 +51,10 @@ final class SessionDoubtTest {
   private final Timers timers = Timers.system("session-doubt");
   private long index;
 
-  /** What happens to the next proposals instead of being answered. */
-  private final Deque<UnaryOperator<CompletableFuture<byte[]>>> mishaps = new ArrayDeque<>();
+  /**
+   * The faults to inject into the next proposals, in order.
+   */
+  private final Deque<UnaryOperator<CompletableFuture<byte[]>>> faults = new ArrayDeque<>();
 
   @AfterEach
   void stop() {
@@ -56,21 +62,21 @@ final class SessionDoubtTest {
   }
 
   private CompletableFuture<byte[]> propose(byte[] command) {
-    UnaryOperator<CompletableFuture<byte[]>> mishap = mishaps.poll();
-    if (mishap == null) {
+    UnaryOperator<CompletableFuture<byte[]>> fault = faults.poll();
+    if (fault == null) {
       return CompletableFuture.completedFuture(machine.apply(++index, ByteBuffer.wrap(command)));
     }
-    return mishap.apply(CompletableFuture.completedFuture(command));
+    return fault.apply(CompletableFuture.completedFuture(command));
   }
 
   private static UnaryOperator<CompletableFuture<byte[]>> fails(RaftException why) {
     return ignored -> CompletableFuture.failedFuture(why);
   }
 
-  private UnaryOperator<CompletableFuture<byte[]>> losesAnswer() {
+  private UnaryOperator<CompletableFuture<byte[]>> losesResponse() {
     return command -> {
-      byte[] unheard = machine.apply(++index, ByteBuffer.wrap(command.join()));
-      assertThat(unheard).isNotEmpty();
+      byte[] lostResponse = machine.apply(++index, ByteBuffer.wrap(command.join()));
+      assertThat(lostResponse).isNotEmpty();
       return CompletableFuture.failedFuture(unknown());
     };
   }
@@ -91,47 +97,49 @@ final class SessionDoubtTest {
     return SessionClient.open(this::propose, timers, PAUSE).join();
   }
 
-  /** What a call failed with. */
+  /**
+   * Returns the exception with which a call failed.
+   */
   private static Throwable failure(CompletableFuture<byte[]> call) {
     return call.handle((done, why) -> requireNonNull(why.getCause())).join();
   }
 
   @Test
-  void a_command_whose_answer_was_lost_takes_effect_once() {
+  void a_command_whose_response_was_lost_takes_effect_once() {
     SessionClient client = open();
-    mishaps.add(losesAnswer());
-    mishaps.add(losesAnswer());
+    faults.add(losesResponse());
+    faults.add(losesResponse());
     assertThat(client.call(new byte[1]).join()).containsExactly(1);
     assertThat(counter.count).isEqualTo(1);
   }
 
   @Test
-  void a_node_that_stops_leaves_a_command_in_doubt_only_if_an_attempt_was() {
+  void a_stopped_node_yields_an_unknown_outcome_only_after_an_ambiguous_attempt() {
     SessionClient client = open();
-    mishaps.add(fails(stopped()));
+    faults.add(fails(stopped()));
     assertThat(failure(client.call(new byte[1]))).isInstanceOf(RaftException.Stopped.class);
-    mishaps.add(losesAnswer());
-    mishaps.add(fails(stopped()));
+    faults.add(losesResponse());
+    faults.add(fails(stopped()));
     assertThat(failure(client.call(new byte[1]))).isInstanceOf(RaftException.Unknown.class);
   }
 
   @Test
-  void a_caller_ends_attempts_of_which_none_was_applied() {
+  void a_caller_can_stop_retries_only_if_no_attempt_may_have_been_applied() {
     SessionClient client = open();
-    mishaps.add(fails(refused()));
+    faults.add(fails(refused()));
     assertThat(failure(client.call(new byte[1], () -> false)))
         .isInstanceOf(RaftException.Refused.class);
-    mishaps.add(losesAnswer());
-    mishaps.add(fails(refused()));
+    faults.add(losesResponse());
+    faults.add(fails(refused()));
     assertThat(client.call(new byte[1], () -> false).join()).containsExactly(1);
     assertThat(counter.count).isEqualTo(1);
   }
 
   @Test
-  void calls_that_failed_take_no_room_from_others() {
+  void failed_calls_do_not_count_against_the_limit_of_open_calls() {
     SessionClient client = open();
     for (int i = 0; i <= SessionMachine.ANSWERS_MAX; i++) {
-      mishaps.add(fails(refused()));
+      faults.add(fails(refused()));
       assertThatThrownBy(client.call(new byte[1], () -> false)::join)
           .hasCauseInstanceOf(RaftException.Refused.class);
     }
@@ -139,14 +147,14 @@ final class SessionDoubtTest {
   }
 
   @Test
-  void an_expired_session_says_whether_its_command_may_have_been_applied() {
+  void an_expired_session_reports_whether_its_command_may_have_been_applied() {
     SessionClient first = open();
     SessionClient second = open();
     assertThat(failure(first.call(new byte[1])))
         .isInstanceOfSatisfying(
             SessionExpiredException.class, e -> assertThat(e.mayHaveBeenApplied()).isFalse());
-    mishaps.add(losesAnswer());
-    mishaps.add(
+    faults.add(losesResponse());
+    faults.add(
         command -> {
           SessionClient third = open();
           assertThat(third.session()).isPositive();
@@ -162,7 +170,7 @@ final class SessionDoubtTest {
   void a_call_ends_when_the_timers_are_closed() {
     SessionClient client = open();
     timers.close();
-    mishaps.add(fails(unknown()));
+    faults.add(fails(unknown()));
     assertThat(failure(client.call(new byte[1]))).isInstanceOf(RaftException.Unknown.class);
   }
 }
