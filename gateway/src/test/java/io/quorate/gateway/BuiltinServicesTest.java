@@ -91,7 +91,7 @@ class BuiltinServicesTest {
     return HealthCheckRequest.newBuilder().setService(service).build();
   }
 
-  private static ServerReflectionResponse ask(
+  private static ServerReflectionResponse reflect(
       Channel channel, String version, ServerReflectionRequest request) {
     return ClientCalls.blockingUnaryCall(
         channel,
@@ -104,7 +104,7 @@ class BuiltinServicesTest {
   }
 
   private static List<String> list(Channel channel, String version) {
-    return ask(channel, version, LIST).getListServicesResponse().getServiceList().stream()
+    return reflect(channel, version, LIST).getListServicesResponse().getServiceList().stream()
         .map(ServiceResponse::getName)
         .toList();
   }
@@ -112,7 +112,7 @@ class BuiltinServicesTest {
   private List<String> files(ServerReflectionRequest.Builder request) throws IOException {
     List<String> names = new ArrayList<>();
     for (ByteString each :
-        ask(channel, "v1", request.build())
+        reflect(channel, "v1", request.build())
             .getFileDescriptorResponse()
             .getFileDescriptorProtoList()) {
       names.add(FileDescriptorProto.parseFrom(each).getName());
@@ -143,7 +143,7 @@ class BuiltinServicesTest {
     String options = "google.protobuf.MethodOptions";
     int http = 72_295_728;
     assertThat(
-            ask(channel, "v1", request().setAllExtensionNumbersOfType(options).build())
+            reflect(channel, "v1", request().setAllExtensionNumbersOfType(options).build())
                 .getAllExtensionNumbersResponse()
                 .getExtensionNumberList())
         .containsExactly(http);
@@ -151,7 +151,7 @@ class BuiltinServicesTest {
     assertThat(files(request().setFileContainingExtension(extension.setExtensionNumber(http))))
         .startsWith("google/api/annotations.proto");
     ServerReflectionRequest unknown = request().setFileContainingSymbol("shop.Nothing").build();
-    ServerReflectionResponse refusal = ask(channel, "v1", unknown);
+    ServerReflectionResponse refusal = reflect(channel, "v1", unknown);
     assertThat(refusal.getErrorResponse().getErrorCode()).isEqualTo(5);
     assertThat(refusal.getOriginalRequest()).isEqualTo(unknown);
   }
@@ -172,7 +172,7 @@ class BuiltinServicesTest {
   }
 
   @Test
-  void reflection_needs_a_caller_and_health_does_not() throws Exception {
+  void reflection_requires_authentication_and_health_does_not() throws Exception {
     byte[] hash =
         MessageDigest.getInstance("SHA-256").digest("open".getBytes(StandardCharsets.UTF_8));
     String callers =
@@ -191,7 +191,7 @@ class BuiltinServicesTest {
   }
 
   @Test
-  void without_the_key_a_route_for_all_services_forwards_both() throws IOException {
+  void catch_all_route_forwards_health_and_reflection_when_they_are_disabled() throws IOException {
     reload("", "*");
     assertThat(list(channel, "v1"))
         .containsExactlyInAnyOrder("shop.Shop", "grpc.reflection.v1.ServerReflection");

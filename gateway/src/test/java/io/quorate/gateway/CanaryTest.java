@@ -30,7 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A new version of a service gets some of its calls. */
+/**
+ * Canary routing by percentage, by sticky header and by header match.
+ */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CanaryTest {
@@ -38,20 +40,20 @@ class CanaryTest {
 
   private final HttpClient client = HttpClient.newHttpClient();
   private Shop shop;
-  private Server next;
+  private Server canaryServer;
   private Path file;
 
   @BeforeAll
   void start() throws Exception {
     shop = new Shop();
-    next =
+    canaryServer =
         Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
             .addService(
                 new ShopGrpc.ShopImplBase() {
                   @Override
-                  public void getItem(GetItemRequest request, StreamObserver<Item> answer) {
-                    answer.onNext(Item.newBuilder().setNote(NEW).build());
-                    answer.onCompleted();
+                  public void getItem(GetItemRequest request, StreamObserver<Item> response) {
+                    response.onNext(Item.newBuilder().setNote(NEW).build());
+                    response.onCompleted();
                   }
                 })
             .build()
@@ -61,7 +63,7 @@ class CanaryTest {
   @AfterAll
   void stop() {
     client.shutdownNow();
-    next.shutdownNow();
+    canaryServer.shutdownNow();
     shop.close();
   }
 
@@ -80,21 +82,21 @@ class CanaryTest {
             to: dns:///127.0.0.1:%d
             canary: {to: 'dns:///127.0.0.1:%d'%s}
         """
-            .formatted(shop.servicePort(), next.getPort(), canary));
+            .formatted(shop.servicePort(), canaryServer.getPort(), canary));
   }
 
-  private boolean isNew(Gateway gateway, String header, String value) throws Exception {
+  private boolean reachesCanary(Gateway gateway, String header, String value) throws Exception {
     URI uri = URI.create("http://127.0.0.1:" + gateway.address().getPort() + "/v1/items/tea");
     HttpRequest request = HttpRequest.newBuilder(uri).header(header, value).build();
     return client.send(request, BodyHandlers.ofString()).body().contains(NEW);
   }
 
-  private List<Integer> newUsers(Gateway gateway) {
+  private List<Integer> canaryUsers(Gateway gateway) {
     return IntStream.range(0, 400)
         .filter(
             user -> {
               try {
-                return isNew(gateway, "X-User", "user-" + user);
+                return reachesCanary(gateway, "X-User", "user-" + user);
               } catch (Exception e) {
                 throw new IllegalStateException(e);
               }
@@ -105,36 +107,36 @@ class CanaryTest {
 
   @Tag("integration")
   @Test
-  void users_keep_their_version_while_its_share_grows() throws Exception {
+  void users_stay_on_the_canary_when_its_percentage_grows() throws Exception {
     try (Gateway gateway = Shop.start(write(", percent: 10, by: x-user"))) {
-      List<Integer> some = newUsers(gateway);
+      List<Integer> some = canaryUsers(gateway);
       assertThat(some).hasSizeBetween(20, 60);
-      assertThat(newUsers(gateway)).isEqualTo(some);
+      assertThat(canaryUsers(gateway)).isEqualTo(some);
 
       gateway.reload(write(", percent: 50, by: x-user"));
-      assertThat(newUsers(gateway)).containsAll(some).hasSizeBetween(160, 240);
+      assertThat(canaryUsers(gateway)).containsAll(some).hasSizeBetween(160, 240);
 
       gateway.reload(write(", percent: 0, by: x-user"));
-      assertThat(newUsers(gateway)).isEmpty();
+      assertThat(canaryUsers(gateway)).isEmpty();
     }
   }
 
   @Test
   void a_header_chooses_the_new_version() throws Exception {
     try (Gateway gateway = Shop.start(write(", header: X-Canary=yes"))) {
-      assertThat(isNew(gateway, "x-canary", "yes")).isTrue();
-      assertThat(isNew(gateway, "x-canary", "no")).isFalse();
+      assertThat(reachesCanary(gateway, "x-canary", "yes")).isTrue();
+      assertThat(reachesCanary(gateway, "x-canary", "no")).isFalse();
       gateway.reload(write(", header: x-canary"));
-      assertThat(isNew(gateway, "x-canary", "no")).isTrue();
-      assertThat(isNew(gateway, "x-other", "yes")).isFalse();
+      assertThat(reachesCanary(gateway, "x-canary", "no")).isTrue();
+      assertThat(reachesCanary(gateway, "x-other", "yes")).isFalse();
     }
   }
 
   @Test
   void calls_without_a_user_are_chosen_at_random() throws Exception {
     try (Gateway gateway = Shop.start(write(", percent: 50, by: x-user"))) {
-      boolean first = isNew(gateway, "x-other", "a");
-      await().until(() -> isNew(gateway, "x-other", "a") != first);
+      boolean first = reachesCanary(gateway, "x-other", "a");
+      await().until(() -> reachesCanary(gateway, "x-other", "a") != first);
     }
   }
 
@@ -151,7 +153,7 @@ class CanaryTest {
         "', header: a b=c'       | canary.header: \"a b\" (expected",
         "', weight: 10'          | canary.weight: no such field",
       })
-  void wrong_canary_is_refused_with_its_place(String canary, String message) throws Exception {
+  void invalid_canary_is_rejected_with_its_position_in_the_file(String canary, String message) throws Exception {
     write(canary);
     assertThatThrownBy(() -> Gateway.start(file).close())
         .isInstanceOf(GatewayConfigException.class)
@@ -160,10 +162,10 @@ class CanaryTest {
   }
 
   @Test
-  void a_canary_in_a_registry_needs_one() throws Exception {
+  void canary_with_a_registry_target_requires_a_configured_registry() throws Exception {
     Files.writeString(
         write(", percent: 1"),
-        Files.readString(file).replace("dns:///127.0.0.1:" + next.getPort(), "registry:///shop"));
+        Files.readString(file).replace("dns:///127.0.0.1:" + canaryServer.getPort(), "registry:///shop"));
     assertThatThrownBy(() -> Gateway.start(file).close())
         .hasMessageContaining("canary.to: \"registry:///shop\" without a registry");
   }

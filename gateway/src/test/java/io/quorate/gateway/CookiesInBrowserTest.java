@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("integration")
 class CookiesInBrowserTest {
   /** Chromium resolves the subdomains of {@code localhost} to loopback by itself. */
-  @SuppressWarnings("InlineFormatString") // Too long to stand in the test.
+  @SuppressWarnings("InlineFormatString") // Too long to inline.
   private static final String FILE =
       """
       listen: 127.0.0.1:0
@@ -34,7 +34,7 @@ class CookiesInBrowserTest {
       """;
 
   /** The first call gets the cookie; the second, which needs a preflight, sends it. */
-  @SuppressWarnings("InlineFormatString") // Too long to stand in the test.
+  @SuppressWarnings("InlineFormatString") // Too long to inline.
   private static final String PAGE =
       """
       <!doctype html><script type=module>
@@ -69,12 +69,12 @@ class CookiesInBrowserTest {
       byte[] page = PAGE.formatted(gateway.address().getPort()).getBytes(UTF_8);
       BlockingQueue<String> reports = new LinkedBlockingQueue<>();
       pages.createContext(
-          "/", exchange -> InstalledClientsTest.answer(exchange, "text/html", page));
+          "/", exchange -> InstalledClientsTest.respond(exchange, "text/html", page));
       pages.createContext(
           "/report",
           exchange -> {
             reports.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-            InstalledClientsTest.answer(exchange, "text/plain", new byte[0]);
+            InstalledClientsTest.respond(exchange, "text/plain", new byte[0]);
           });
       ChildProcess browser =
           InstalledClientsTest.browser(folder.resolve("profile"), "http://" + host + ":" + port);

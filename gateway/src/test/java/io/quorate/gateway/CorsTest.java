@@ -12,7 +12,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Scripts of web pages: browsers ask first, and read what they may. */
+/**
+ * CORS preflight and response headers for an embedded gateway.
+ */
 @Timeout(300)
 class CorsTest {
 
@@ -27,21 +29,21 @@ class CorsTest {
                 .start();
         HttpClient client = HttpClient.newHttpClient()) {
       URI uri = URI.create("http://127.0.0.1:" + gateway.address().getPort() + "/v1/items/tea");
-      HttpRequest.Builder question =
+      HttpRequest.Builder preflight =
           HttpRequest.newBuilder(uri)
               .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
               .header("origin", "https://shop.example")
               .header("access-control-request-method", "GET")
               .header("access-control-request-headers", "x-grpc-web");
-      HttpResponse<String> allowed = client.send(question.build(), BodyHandlers.ofString());
+      HttpResponse<String> allowed = client.send(preflight.build(), BodyHandlers.ofString());
       assertThat(allowed.statusCode()).isEqualTo(204);
       HttpHeaders headers = allowed.headers();
       assertThat(headers.firstValue("access-control-allow-headers")).contains("x-grpc-web");
 
       for (String origin : new String[] {"https://shop.example", "https://other.example"}) {
         HttpRequest request = HttpRequest.newBuilder(uri).header("origin", origin).build();
-        HttpResponse<String> answer = client.send(request, BodyHandlers.ofString());
-        assertThat(answer.headers().firstValue("access-control-allow-origin").orElse("none"))
+        HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
+        assertThat(response.headers().firstValue("access-control-allow-origin").orElse("none"))
             .isEqualTo(origin.contains("shop") ? origin : "none");
       }
     }

@@ -21,10 +21,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nobody works for a client that does not wait any more. */
+/**
+ * An expired deadline or a client disconnect cancels the upstream call.
+ */
 @Timeout(300)
 class DeadlineTest {
-  /** A stream that ends only when its client has read it all, or gone. */
+  /**
+   * A request for a practically endless stream.
+   */
   private static final WatchItemsRequest ENDLESS =
       WatchItemsRequest.newBuilder().setCount(Integer.MAX_VALUE - 1).setBytes(100_000).build();
 
@@ -41,7 +45,7 @@ class DeadlineTest {
   }
 
   @Test
-  void deadline_ends_the_call_of_the_service() throws Exception {
+  void expired_deadline_cancels_the_upstream_call() throws Exception {
     ManagedChannel channel = Shop.channel(shop.port());
     await()
         .until(
@@ -61,7 +65,7 @@ class DeadlineTest {
   }
 
   @Test
-  void deadline_of_json_is_a_gateway_timeout() throws Exception {
+  void expired_deadline_returns_504_to_a_json_client() throws Exception {
     HttpResponse<String> late =
         shop.send(shop.request("/v1/items/slow").header("grpc-timeout", "50m"));
     assertThat(late.statusCode()).isEqualTo(504);
@@ -69,7 +73,7 @@ class DeadlineTest {
   }
 
   @Test
-  void client_that_goes_ends_the_call_of_the_service() throws Exception {
+  void client_disconnect_cancels_the_upstream_call() throws Exception {
     try (Socket client = new Socket(InetAddress.getLoopbackAddress(), shop.port())) {
       String request =
           "GET /v1/items:watch?count=2000000000&bytes=100000 HTTP/1.1\r\nhost: shop\r\n\r\n";
@@ -81,7 +85,7 @@ class DeadlineTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"5", "1x", "123456789S", "-1S"})
-  void wrong_timeout_is_refused(String timeout) throws Exception {
+  void malformed_timeout_header_is_rejected(String timeout) throws Exception {
     HttpResponse<String> refused =
         shop.send(shop.request("/v1/items/tea").header("grpc-timeout", timeout));
     assertThat(refused.statusCode()).isEqualTo(400);

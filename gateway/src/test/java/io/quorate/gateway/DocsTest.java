@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What people see who write a client. */
+/**
+ * The documentation page and the OpenAPI document of an embedded gateway.
+ */
 @Timeout(300)
 class DocsTest {
 

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A gateway that ends finishes what it has begun. */
+/**
+ * A graceful shutdown completes the calls in flight.
+ */
 @Timeout(300)
 @Tag("repeat")
 class DrainTest {
@@ -28,10 +30,10 @@ class DrainTest {
     try (Shop shop = new Shop(Ports.reserve());
         HttpClient client = HttpClient.newHttpClient()) {
       ManagedChannel channel = Shop.channel(shop.port());
-      BlockingQueue<String> answers = new LinkedBlockingQueue<>();
-      var echo = ShopGrpc.newStub(channel).echo(new Answers(answers));
+      BlockingQueue<String> received = new LinkedBlockingQueue<>();
+      var echo = ShopGrpc.newStub(channel).echo(new RecordingObserver(received));
       echo.onNext(Item.newBuilder().setName("first").build());
-      assertThat(answers.poll(60, TimeUnit.SECONDS)).isEqualTo("first");
+      assertThat(received.poll(60, TimeUnit.SECONDS)).isEqualTo("first");
       CompletableFuture<HttpResponse<String>> held =
           client.sendAsync(shop.request("/v1/items/held").build(), BodyHandlers.ofString());
       shop.service.isHeld.await();
@@ -40,9 +42,9 @@ class DrainTest {
       await().until(() -> !Shop.isListening(shop.port()));
       shop.service.release();
       echo.onNext(Item.newBuilder().setName("last").build());
-      assertThat(answers.poll(60, TimeUnit.SECONDS)).isEqualTo("last");
+      assertThat(received.poll(60, TimeUnit.SECONDS)).isEqualTo("last");
       echo.onCompleted();
-      assertThat(answers.poll(60, TimeUnit.SECONDS)).isEqualTo("end");
+      assertThat(received.poll(60, TimeUnit.SECONDS)).isEqualTo("end");
       assertThat(held.get(60, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
       closed.get(60, TimeUnit.SECONDS);
       channel.shutdownNow();

@@ -34,7 +34,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Gateways that a file describes. */
+/**
+ * Loading, validating and reloading a configuration file.
+ */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GatewayFileTest {
@@ -74,14 +76,16 @@ class GatewayFileTest {
   }
 
   @Test
-  void services_are_asked_for_their_descriptors() throws Exception {
+  void descriptors_are_fetched_by_reflection() throws Exception {
     try (Gateway gateway = Shop.start(file)) {
       assertThat(get(gateway, "/v1/items/tea").body()).contains("items/tea");
       assertThat(gateway.routes()).contains("GET    /v1/{name=items/*} → shop.Shop.GetItem");
     }
   }
 
-  /** Without the imported files, which come with protobuf. */
+  /**
+   * Writes a descriptor set without its imports, which the gateway bundles.
+   */
   private void writeDescriptors(String name) throws IOException {
     Files.write(
         file.resolveSibling(name),
@@ -119,7 +123,7 @@ class GatewayFileTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("encodings")
-  void file_is_read_as_editors_write_it(String name, Charset charset, String before, String newline)
+  void file_is_read_in_common_encodings_and_line_endings(String name, Charset charset, String before, String newline)
       throws Exception {
     Files.write(file, (before + plain.replace("\n", newline)).getBytes(charset));
     try (Gateway gateway = Shop.start(file)) {
@@ -138,7 +142,7 @@ class GatewayFileTest {
         "listen:                 | 'services: []\nlisten:' | services: is there twice",
         "shop.Shop               | shop.Shops           | descriptor",
       })
-  void wrong_place_is_named(String good, String bad, String message) throws IOException {
+  void configuration_error_reports_its_position(String good, String bad, String message) throws IOException {
     writeDescriptors("shop.pb");
     Files.writeString(file, (plain + "    descriptors: shop.pb\n").replace(good, bad));
     assertThatThrownBy(() -> Gateway.start(file).close())
@@ -148,16 +152,15 @@ class GatewayFileTest {
   }
 
   @Test
-  void missing_file_is_named() {
+  void missing_file_is_reported_with_its_path() {
     Path missing = file.resolveSibling("none.yaml");
     assertThatThrownBy(() -> Gateway.start(missing).close())
         .isInstanceOf(GatewayConfigException.class)
         .hasMessage(missing + ": no such file");
   }
 
-  /** A bad descriptor never replaces a good one. */
   @Test
-  void wrong_change_changes_nothing() throws Exception {
+  void reload_with_an_invalid_descriptor_keeps_the_previous_routes() throws Exception {
     try (Gateway gateway = Shop.start(file)) {
       Files.writeString(file.resolveSibling("bad.pb"), "no descriptor");
       Files.writeString(file, plain + "    descriptors: bad.pb\n");
@@ -166,10 +169,12 @@ class GatewayFileTest {
     }
   }
 
-  /** A service that is not there yet does not keep the others away. */
+  /**
+   * The other services are routed while one is unavailable.
+   */
   @Test
   @Tag("repeat")
-  void service_that_is_away_at_the_start_is_found_later() throws Exception {
+  void service_that_is_down_at_startup_is_discovered_later() throws Exception {
     Shop.Late late = Shop.late();
     Files.writeString(
         file, plain + "  - {name: shop.Late, to: 'dns:///127.0.0.1:%d'}\n".formatted(late.port()));
@@ -191,7 +196,7 @@ class GatewayFileTest {
       assertThat(unknown.body()).contains("shop.Late");
       String wrong = Files.readString(file) + "  - {name: a.B, to: 'registry:///b'}\n";
       Files.writeString(file, wrong);
-      // A change that is refused must not end the search either.
+      // A rejected reload must not stop the descriptor lookups.
       assertThatThrownBy(() -> gateway.reload(file)).hasMessageContaining("without a registry");
       Files.writeString(
           file,
@@ -207,7 +212,9 @@ class GatewayFileTest {
     }
   }
 
-  /** A call that has begun ends as it would have. */
+  /**
+   * A stream in flight completes normally after a reload removes its route.
+   */
   @Test
   void stream_outlives_its_route() throws Exception {
     try (Gateway gateway = Shop.start(file);
@@ -229,7 +236,7 @@ class GatewayFileTest {
 
   @Test
   @Tag("repeat")
-  void reload_fails_no_call() throws Exception {
+  void no_call_fails_during_reloads() throws Exception {
     writeDescriptors("shop.pb");
     AtomicInteger calls = new AtomicInteger();
     AtomicInteger failed = new AtomicInteger();

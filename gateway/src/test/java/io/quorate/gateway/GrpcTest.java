@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** Clients that speak gRPC. */
+/**
+ * Proxying of unary and streaming calls from native gRPC clients.
+ */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("repeat")
@@ -55,7 +57,7 @@ class GrpcTest {
   }
 
   @Test
-  void calls_go_through() {
+  void plain_and_compressed_unary_calls_are_forwarded() {
     assertThat(client.getItem(item("a")).getLeft()).isEqualTo(3);
     assertThat(client.withCompression("gzip").getItem(item("a".repeat(1_000))).getName())
         .hasSize(1_000);
@@ -73,7 +75,7 @@ class GrpcTest {
   }
 
   @Test
-  void stream_goes_through() {
+  void server_stream_is_forwarded() {
     Iterator<Item> items =
         client.watchItems(WatchItemsRequest.newBuilder().setCount(1_000).setBytes(1_000).build());
     int seen = 0;
@@ -85,35 +87,34 @@ class GrpcTest {
   }
 
   @Test
-  void messages_of_both_sides_alternate() throws Exception {
-    BlockingQueue<String> answers = new LinkedBlockingQueue<>();
-    var echo = ShopGrpc.newStub(channel).echo(new Answers(answers));
+  void bidirectional_stream_interleaves_requests_and_responses() throws Exception {
+    BlockingQueue<String> received = new LinkedBlockingQueue<>();
+    var echo = ShopGrpc.newStub(channel).echo(new RecordingObserver(received));
     for (int i = 0; i < 5; i++) {
       echo.onNext(Item.newBuilder().setName("i" + i).build());
-      assertThat(answers.poll(60, TimeUnit.SECONDS)).isEqualTo("i" + i);
+      assertThat(received.poll(60, TimeUnit.SECONDS)).isEqualTo("i" + i);
     }
     echo.onCompleted();
-    assertThat(answers.poll(60, TimeUnit.SECONDS)).isEqualTo("end");
+    assertThat(received.poll(60, TimeUnit.SECONDS)).isEqualTo("end");
   }
 
-  /** What a client does not read is not taken from the service either. */
   @Test
-  void slow_reader_slows_the_service() throws Exception {
-    BlockingQueue<String> answers = new LinkedBlockingQueue<>();
-    Answers slow = new Answers(answers);
-    slow.isManual = true;
+  void slow_client_applies_back_pressure_to_the_service() throws Exception {
+    BlockingQueue<String> received = new LinkedBlockingQueue<>();
+    RecordingObserver slow = new RecordingObserver(received);
+    slow.usesManualFlowControl = true;
     int before = shop.service.watched.get();
     ShopGrpc.newStub(channel)
         .watchItems(WatchItemsRequest.newBuilder().setCount(10_000).setBytes(10_000).build(), slow);
     requireNonNull(slow.call).request(1);
-    assertThat(answers.poll(60, TimeUnit.SECONDS)).isEqualTo("items/tea");
+    assertThat(received.poll(60, TimeUnit.SECONDS)).isEqualTo("items/tea");
 
     // The service writes until all windows and buffers on the way are full.
     AtomicInteger sent = new AtomicInteger(-1);
     await()
         .pollInterval(Duration.ofMillis(300))
         .until(shop.service.watched::get, now -> sent.getAndSet(now) == now);
-    assertThat(answers).isEmpty();
+    assertThat(received).isEmpty();
     assertThat(sent.get() - before).isLessThan(500);
 
     slow.call.cancel("enough", null);

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** Browsers: frames in the body, over HTTP/1.1 too. */
+/**
+ * gRPC-Web framing over HTTP/1.1, in its binary and text variants.
+ */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GrpcWebTest {
@@ -81,10 +83,10 @@ class GrpcWebTest {
 
   @Test
   void trailers_are_the_last_frame() throws Exception {
-    HttpResponse<byte[]> answer =
+    HttpResponse<byte[]> response =
         call("GetItem", "application/grpc-web+proto", frame(item("items/tea")));
-    assertThat(answer.headers().firstValue("content-type")).contains("application/grpc-web+proto");
-    List<Frame> frames = Frame.all(answer.body());
+    assertThat(response.headers().firstValue("content-type")).contains("application/grpc-web+proto");
+    List<Frame> frames = Frame.all(response.body());
     assertThat(frames).hasSize(2);
     assertThat(Item.parseFrom(frames.getFirst().data()).getLeft()).isEqualTo(3);
     assertThat(frames.getLast().flags()).isEqualTo(TRAILERS);
@@ -93,25 +95,24 @@ class GrpcWebTest {
 
   @Test
   void failure_is_in_the_last_frame() throws Exception {
-    HttpResponse<byte[]> answer =
+    HttpResponse<byte[]> response =
         call("GetItem", "application/grpc-web", frame(item("items/none")));
-    assertThat(answer.statusCode()).isEqualTo(200);
-    assertThat(Frame.all(answer.body()).getLast().text())
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(Frame.all(response.body()).getLast().text())
         .contains("grpc-status: 14\r\n", "grpc-message: sold out, 100 %25\r\n");
   }
 
-  /** Scripts that read a response as text get base64, and may send several pieces of it. */
   @Test
-  void text_is_base64_in_pieces() throws Exception {
+  void text_variant_uses_separately_padded_base64_chunks() throws Exception {
     byte[] request = frame(item("items/tea"));
     Base64.Encoder base64 = Base64.getEncoder();
     String pieces =
         base64.encodeToString(Arrays.copyOf(request, 4))
             + base64.encodeToString(Arrays.copyOfRange(request, 4, request.length));
-    HttpResponse<byte[]> answer =
+    HttpResponse<byte[]> response =
         call("GetItem", "application/grpc-web-text", pieces.getBytes(StandardCharsets.US_ASCII));
     ByteString.Output decoded = ByteString.newOutput();
-    String text = new String(answer.body(), StandardCharsets.US_ASCII);
+    String text = new String(response.body(), StandardCharsets.US_ASCII);
     for (String piece : text.split("(?<=[^=]=|==)(?!=)")) {
       decoded.write(Base64.getDecoder().decode(piece));
     }

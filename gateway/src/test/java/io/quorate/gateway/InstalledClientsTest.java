@@ -34,12 +34,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs that others have written call the gateway, where they are installed. */
+/**
+ * Interoperability with installed third-party clients: curl, h2load and Chromium.
+ */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 class InstalledClientsTest {
-  /** What {@code npm run build} in {@code src/test/browser} writes. */
+  /**
+   * The output of {@code npm run build} in {@code src/test/browser}.
+   */
   private static final Path PAGE = Path.of("target", "browser", "page.js");
 
   private Shop shop;
@@ -116,7 +120,9 @@ class InstalledClientsTest {
         .contains("2000 succeeded, 0 failed, 0 errored", "2000 2xx");
   }
 
-  /** A page of another origin, by gRPC-Web. */
+  /**
+   * The page is served from another origin, so this also covers CORS.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"http", "https"})
   void page_in_a_browser_calls_by_grpc_web(String scheme, @TempDir Path profile) throws Exception {
@@ -126,14 +132,14 @@ class InstalledClientsTest {
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     byte[] page = "<!doctype html><script type=module src=/page.js></script>".getBytes(UTF_8);
     byte[] script = Files.readAllBytes(PAGE);
-    pages.createContext("/", exchange -> answer(exchange, "text/html", page));
-    pages.createContext("/page.js", exchange -> answer(exchange, "text/javascript", script));
-    pages.createContext("/descriptors", exchange -> answer(exchange, "x/y", descriptors()));
+    pages.createContext("/", exchange -> respond(exchange, "text/html", page));
+    pages.createContext("/page.js", exchange -> respond(exchange, "text/javascript", script));
+    pages.createContext("/descriptors", exchange -> respond(exchange, "x/y", descriptors()));
     pages.createContext(
         "/report",
         exchange -> {
           reports.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-          answer(exchange, "text/plain", new byte[0]);
+          respond(exchange, "text/plain", new byte[0]);
         });
     pages.start();
     ChildProcess browser =
@@ -162,16 +168,16 @@ class InstalledClientsTest {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--no-first-run",
-                // The certificate of the test has signed itself.
+                // The test certificate is self-signed.
                 "--ignore-certificate-errors",
                 "--user-data-dir=" + profile));
     if (System.getProperty("user.name").equals("root")) {
-      command.add("--no-sandbox"); // It does not start for root otherwise.
+      command.add("--no-sandbox"); // Chromium requires this to run as root.
     }
     return Installed.command("chromium", command, url).start();
   }
 
-  static void answer(HttpExchange exchange, String type, byte[] body) throws IOException {
+  static void respond(HttpExchange exchange, String type, byte[] body) throws IOException {
     exchange.getResponseHeaders().set("Content-Type", type);
     exchange.sendResponseHeaders(200, body.length == 0 ? -1 : body.length);
     try (OutputStream out = exchange.getResponseBody()) {
@@ -187,7 +193,9 @@ class InstalledClientsTest {
     return set.build().toByteArray();
   }
 
-  /** Each file after those that it imports. */
+  /**
+   * Adds each file after its imports.
+   */
   private static void add(Collection<FileDescriptor> files, Set<FileDescriptor> to) {
     for (FileDescriptor file : files) {
       add(file.getDependencies(), to);

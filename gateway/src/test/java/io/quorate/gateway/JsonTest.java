@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Clients that speak HTTP/1.1 and JSON. */
+/**
+ * Transcoding between HTTP/JSON and gRPC.
+ */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JsonTest {
@@ -29,7 +31,7 @@ class JsonTest {
   }
 
   @Test
-  void path_and_query_make_the_request() throws Exception {
+  void path_and_query_populate_the_request_message() throws Exception {
     assertThat(shop.get("/v1/items/tea").body()).isEqualTo("{\"name\":\"items/tea\",\"left\":3}");
     HttpResponse<String> terse = shop.get("/v1/items/t%C3%A9?terse=true");
     assertThat(terse.body()).isEqualTo("{\"name\":\"items/té\"}");
@@ -37,7 +39,7 @@ class JsonTest {
   }
 
   @Test
-  void body_and_query_make_the_request() throws Exception {
+  void body_and_query_populate_the_request_message() throws Exception {
     HttpResponse<String> made =
         shop.post(
             "/v1/items?requestId=r1", "application/json", "{\"name\": \"a\", \"left\": \"2\"}");
@@ -55,7 +57,7 @@ class JsonTest {
         "{left: 1}                |       | no JSON at",
         "{\"left\": 1, \"left\": 2} | left | is there twice"
       })
-  void wrong_field_is_named(String body, String field, String problem) throws Exception {
+  void error_names_the_invalid_field(String body, String field, String problem) throws Exception {
     HttpResponse<String> refused = shop.post("/v1/items", "application/json", body);
     assertThat(refused.statusCode()).isEqualTo(400);
     assertThat(refused.body())
@@ -66,7 +68,7 @@ class JsonTest {
   }
 
   @Test
-  void failure_of_the_service_is_told_as_it_is() throws Exception {
+  void service_error_keeps_its_code_message_and_details() throws Exception {
     HttpResponse<String> failed = shop.get("/v1/items/none");
     assertThat(failed.statusCode()).isEqualTo(503);
     assertThat(failed.headers().firstValue("retry-after")).contains("7");
@@ -77,7 +79,7 @@ class JsonTest {
   }
 
   @Test
-  void unknown_path_and_method_are_told_apart() throws Exception {
+  void unknown_path_gets_404_and_unsupported_method_gets_405() throws Exception {
     assertThat(shop.get("/v2/items").statusCode()).isEqualTo(404);
     HttpResponse<String> other = shop.get("/v1/items");
     assertThat(other.statusCode()).isEqualTo(405);
@@ -94,7 +96,7 @@ class JsonTest {
         "text/event-stream    | text/event-stream    | data: Mnndata: MnnEND"
       })
   @Tag("repeat")
-  void stream_has_the_form_that_the_client_accepts(String accept, String type, String form)
+  void accept_header_selects_the_stream_framing(String accept, String type, String form)
       throws Exception {
     HttpResponse<String> stream =
         shop.send(shop.request("/v1/items:watch?count=2").header("accept", accept));
@@ -116,13 +118,12 @@ class JsonTest {
     assertThat(shop.get("/v1/items:watch").body()).isEqualTo("[]");
   }
 
-  /** Before the first message the status of HTTP can still say it. */
   @Test
   @Tag("repeat")
-  void failed_stream_says_so() throws Exception {
-    HttpResponse<String> atOnce = shop.get("/v1/items:watch?count=2&failAfter=1");
-    assertThat(atOnce.statusCode()).isEqualTo(409);
-    assertThat(atOnce.body()).isEqualTo("{\"code\":10,\"message\":\"broken\"}");
+  void stream_error_is_the_http_status_or_the_last_element_once_started() throws Exception {
+    HttpResponse<String> early = shop.get("/v1/items:watch?count=2&failAfter=1");
+    assertThat(early.statusCode()).isEqualTo(409);
+    assertThat(early.body()).isEqualTo("{\"code\":10,\"message\":\"broken\"}");
 
     HttpResponse<String> later = shop.get("/v1/items:watch?count=2&failAfter=2");
     assertThat(later.statusCode()).isEqualTo(200);
@@ -149,7 +150,7 @@ class JsonTest {
   }
 
   @Test
-  void body_of_another_type_goes_through() throws Exception {
+  void http_body_response_is_forwarded_without_transcoding() throws Exception {
     HttpResponse<String> picture = shop.get("/v1/items/tea/picture");
     assertThat(picture.headers().firstValue("content-type")).contains("image/png");
     assertThat(picture.body()).isEqualTo("picture");

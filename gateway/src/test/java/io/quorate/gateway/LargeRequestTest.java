@@ -106,7 +106,7 @@ class LargeRequestTest {
   @CsvSource(
       delimiter = '|',
       value = {"G1 | 0", "Serial | 0", "G1 | [13.404954,52.520008]"})
-  void one_is_served_and_twenty_do_not_disturb_small_calls(
+  void one_large_request_is_served_and_twenty_do_not_disturb_small_calls(
       String collector, String element, @TempDir Path files) throws Exception {
     int count = ((4 << 20) - 64) / (element.length() + 1);
     String large = "{\"points\":[" + (element + ",").repeat(count) + element + "]}";

@@ -51,25 +51,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes and failures behind a gateway that is asked 2,000 times a second. */
+/**
+ * Configuration reloads and upstream crashes under a load of 2,000 requests per second.
+ */
 @Timeout(300)
 @Tag("integration")
 class LiveChangeTest {
   private static final int CHANGES = 100;
   private static final int CALLS_BETWEEN = 50;
 
-  /** A server that never answers for {@code items/held}. */
+  /**
+   * A server that never responds to requests for {@code items/held}.
+   */
   private static final class Store extends ShopGrpc.ShopImplBase {
 
     final Server server;
-    private final Consumer<String> asked;
+    private final Consumer<String> requested;
 
     Store() throws IOException {
       this(0, name -> {});
     }
 
-    Store(int port, Consumer<String> asked) throws IOException {
-      this.asked = asked;
+    Store(int port, Consumer<String> requested) throws IOException {
+      this.requested = requested;
       server =
           Grpc.newServerBuilderForPort(port, InsecureServerCredentials.create())
               .addService(this)
@@ -78,25 +82,27 @@ class LiveChangeTest {
     }
 
     @Override
-    public void getItem(GetItemRequest request, StreamObserver<Item> answer) {
-      asked.accept(request.getName());
+    public void getItem(GetItemRequest request, StreamObserver<Item> response) {
+      requested.accept(request.getName());
       if (request.getName().equals("items/held")) {
 
         return;
       }
-      answer.onNext(Item.newBuilder().setName(request.getName()).build());
-      answer.onCompleted();
+      response.onNext(Item.newBuilder().setName(request.getName()).build());
+      response.onCompleted();
     }
   }
 
-  /** A {@link Store} as a process. It prints its port, and each item when first asked for it. */
+  /**
+   * A {@link Store} in a child process. It prints its port, and each item name on its first request.
+   */
   static final class StoreProcess implements AutoCloseable {
-    final Set<String> asked = ConcurrentHashMap.newKeySet();
+    final Set<String> requested = ConcurrentHashMap.newKeySet();
     final ChildProcess process;
 
     StoreProcess(int port) throws IOException, InterruptedException {
-      process = Command.java(StoreProcess.class, Command.SHORT_LIVED).with(port).start(asked::add);
-      process.awaitReady(() -> asked.contains("listening on " + port));
+      process = Command.java(StoreProcess.class, Command.SHORT_LIVED).with(port).start(requested::add);
+      process.awaitReady(() -> requested.contains("listening on " + port));
     }
 
     public static void main(String[] arguments) throws IOException {
@@ -113,7 +119,9 @@ class LiveChangeTest {
       System.exit(System.in.read()); // Ends with the test's process.
     }
 
-    /** By SIGKILL. */
+    /**
+     * Kills the process with SIGKILL.
+     */
     void kill() {
       process.close();
     }
@@ -125,17 +133,18 @@ class LiveChangeTest {
   }
 
   /**
-   * Room for calls that wait, each with a connection of its own. On a slow machine the clock stops
-   * when there is none, and catches up later: no call is left out.
+   * Bounds the calls in flight, each of which needs a connection. On a slow machine the load generator blocks here and catches up later, so no call is skipped.
    */
-  private final Semaphore room = new Semaphore(4_000);
+  private final Semaphore inFlightPermits = new Semaphore(4_000);
 
   private final HttpClient client = HttpClient.newHttpClient();
-  private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-  private final AtomicInteger asked = new AtomicInteger();
-  private final AtomicInteger answered = new AtomicInteger();
+  private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+  private final AtomicInteger requested = new AtomicInteger();
+  private final AtomicInteger completed = new AtomicInteger();
 
-  /** The numbers of calls that have failed. */
+  /**
+   * The sequence numbers of the failed calls.
+   */
   private final Queue<Integer> failures = new ConcurrentLinkedQueue<>();
 
   private EtcdNode etcd;
@@ -153,7 +162,7 @@ class LiveChangeTest {
 
   @AfterEach
   void stop() {
-    clock.shutdownNow();
+    scheduler.shutdownNow();
     client.shutdownNow();
     registry.close();
     etcd.close();
@@ -166,7 +175,9 @@ class LiveChangeTest {
     return registration;
   }
 
-  /** Routes by one of two ways, with a path of their own: {@code /N/items/…}. */
+  /**
+   * Writes configuration N, which adds the path {@code /N/items/…}. Even numbers route through the registry, and odd numbers to a fixed address.
+   */
   private Path write(int number, Store store) throws IOException {
     FileDescriptorProto.Builder shop = ShopProto.getDescriptor().toProto().toBuilder();
     MethodDescriptorProto.Builder getItem = shop.getServiceBuilder(0).getMethodBuilder(0);
@@ -205,22 +216,22 @@ class LiveChangeTest {
         .build();
   }
 
-  private void ask(Gateway gateway) {
+  private void startLoad(Gateway gateway) {
     var unused =
-        clock.scheduleAtFixedRate(
+        scheduler.scheduleAtFixedRate(
             () -> {
-              room.acquireUninterruptibly();
-              int call = asked.incrementAndGet();
+              inFlightPermits.acquireUninterruptibly();
+              int call = requested.incrementAndGet();
               var unusedCall =
                   client
                       .sendAsync(request(gateway, "tea"), BodyHandlers.ofString())
                       .whenComplete(
-                          (answer, problem) -> {
-                            if (problem != null || answer.statusCode() != 200) {
+                          (response, problem) -> {
+                            if (problem != null || response.statusCode() != 200) {
                               failures.add(call);
                             }
-                            room.release();
-                            answered.incrementAndGet();
+                            inFlightPermits.release();
+                            completed.incrementAndGet();
                           });
             },
             0,
@@ -229,16 +240,16 @@ class LiveChangeTest {
   }
 
   private void awaitCalls(int more) {
-    int enough = answered.get() + more;
-    await().until(() -> answered.get() >= enough);
+    int enough = completed.get() + more;
+    await().until(() -> completed.get() >= enough);
   }
 
   @Test
-  void changes_fail_no_call() throws Exception {
+  void no_call_fails_during_reloads_under_load() throws Exception {
     Store store = new Store();
     register(store.server.getPort());
     try (Gateway gateway = Gateway.start(write(0, store))) {
-      ask(gateway);
+      startLoad(gateway);
       for (int number = 1; number <= CHANGES; number++) {
         gateway.reload(write(number, store));
         assertThat(gateway.routes()).anyMatch(line -> line.contains("/{name=items/*}"));
@@ -252,16 +263,18 @@ class LiveChangeTest {
     }
   }
 
-  /** Every call that fails began before the gateway knew of the death. */
+  /**
+   * Only calls that started before the gateway detected the crash may fail.
+   */
   @Test
   void killed_server_fails_only_its_calls() throws Exception {
-    Store stays = new Store();
+    Store survivor = new Store();
     int port = Shop.late().port();
-    register(stays.server.getPort());
+    register(survivor.server.getPort());
     register(port);
     try (StoreProcess killed = new StoreProcess(port);
-        Gateway gateway = Gateway.start(write(0, stays))) {
-      ask(gateway);
+        Gateway gateway = Gateway.start(write(0, survivor))) {
+      startLoad(gateway);
       BlockingQueue<Integer> held = new LinkedBlockingQueue<>();
       await()
           .until(
@@ -269,22 +282,22 @@ class LiveChangeTest {
                 var unused =
                     client
                         .sendAsync(request(gateway, "held"), BodyHandlers.ofString())
-                        .thenAccept(answer -> held.add(answer.statusCode()));
+                        .thenAccept(response -> held.add(response.statusCode()));
                 awaitCalls(CALLS_BETWEEN);
-                return killed.asked.contains("items/held");
+                return killed.requested.contains("items/held");
               });
       killed.kill();
       assertThat(held.take()).isNotEqualTo(200);
-      int last = asked.get();
+      int last = requested.get();
       awaitCalls(20 * CALLS_BETWEEN);
       assertThat(failures).allMatch(call -> call <= last);
 
-      try (StoreProcess back = new StoreProcess(port)) {
-        await().until(() -> back.asked.contains("items/tea"));
+      try (StoreProcess restarted = new StoreProcess(port)) {
+        await().until(() -> restarted.requested.contains("items/tea"));
         awaitCalls(20 * CALLS_BETWEEN);
         assertThat(failures).allMatch(call -> call <= last);
       }
-      stays.server.shutdownNow(); // The gateway would wait for the calls that it holds.
+      survivor.server.shutdownNow(); // Otherwise the gateway would wait for the held calls.
     }
   }
 }

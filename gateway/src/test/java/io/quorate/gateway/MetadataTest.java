@@ -30,7 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a service learns about the request, and what it can say about the response. */
+/**
+ * Request headers as gRPC metadata, and response metadata as HTTP status and headers.
+ */
 @Timeout(300)
 class MetadataTest {
   private ScriptedShop shop;
@@ -107,7 +109,7 @@ class MetadataTest {
 
   @ParameterizedTest
   @CsvSource({"422, 422", "200, 400"})
-  void an_error_can_have_another_error_status_only(String set, int status) throws Exception {
+  void error_status_can_be_overridden_only_by_another_error_status(String set, int status) throws Exception {
     shop.serve("", "");
     CompletableFuture<HttpResponse<String>> response = shop.get(TEA);
     shop.next().server().close(Status.INVALID_ARGUMENT, metadata("quorate-http-status", set));

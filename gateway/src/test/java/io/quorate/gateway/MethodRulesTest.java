@@ -20,7 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Timeouts, and the settings of single methods. */
+/**
+ * Route timeouts and per-method rules.
+ */
 @Timeout(300)
 class MethodRulesTest {
   private ScriptedShop shop;
@@ -49,7 +51,7 @@ class MethodRulesTest {
   }
 
   @Test
-  void the_service_gets_the_earlier_deadline_and_streams_only_that_of_their_own_rule()
+  void earlier_deadline_is_propagated_and_streams_ignore_the_route_timeout()
       throws Exception {
     String route = "timeout: 1h\nheartbeat: 1h";
     Gateway gateway = shop.serve("", route);
@@ -139,7 +141,9 @@ class MethodRulesTest {
     assertThat(grpcStatus("/other.Service/Get")).isEqualTo("16");
   }
 
-  /** Returns the status of a gRPC-Web call, or a mark if the service has rejected it. */
+  /**
+   * Returns the status of a gRPC-Web call, or "forwarded" if the upstream rejected the method.
+   */
   private String grpcStatus(String method) {
     HttpResponse<String> response =
         shop.served(
@@ -165,7 +169,7 @@ class MethodRulesTest {
         "timeout: 5                                | timeout: \"5\" (expected: a duration such as",
         "timeout: 0s                               | timeout: \"0s\" (expected: a duration such as"
       })
-  void a_wrong_rule_is_refused(String route, String message) throws Exception {
+  void invalid_rule_is_rejected(String route, String message) throws Exception {
     Gateway gateway = shop.serve("", "");
     assertThatThrownBy(() -> gateway.reload(shop.write("", route)))
         .isInstanceOf(GatewayConfigException.class)

@@ -61,7 +61,7 @@ class OpenApiTest {
       }
       """;
 
-  @SuppressWarnings("InlineFormatString") // Too long to stand in the test.
+  @SuppressWarnings("InlineFormatString") // Too long to inline.
   private static final String FILE =
       """
       listen: 127.0.0.1:0
@@ -118,7 +118,7 @@ class OpenApiTest {
   }
 
   @Test
-  void paths_that_differ_only_in_parameter_names_are_one() {
+  void paths_that_differ_only_in_parameter_names_are_merged() {
     assertThat(
             api.get("paths").propertyNames().stream().map(each -> each.replaceAll("\\{.*?}", "")))
         .doesNotHaveDuplicates();

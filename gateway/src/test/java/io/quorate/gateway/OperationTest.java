@@ -31,7 +31,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What those who run a gateway see of it and can change. */
+/**
+ * Operational features: health and metrics endpoints, limits, reloads and filters.
+ */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OperationTest {
@@ -105,10 +107,9 @@ class OperationTest {
     }
   }
 
-  /** In both directions. */
   @Test
   @Tag("repeat")
-  void answer_has_the_limit_of_the_file() throws Exception {
+  void configured_message_limit_applies_to_responses() throws Exception {
     String path = "/v1/items:watch?count=1&bytes=5000000";
     try (Gateway gateway = Shop.start(write("listen: 127.0.0.1:0"))) {
       int port = gateway.address().getPort();
@@ -122,7 +123,7 @@ class OperationTest {
   }
 
   @Test
-  void change_reaches_what_stands_before_the_routes() throws Exception {
+  void reload_updates_docs_and_cors_but_rejects_a_new_listen_address() throws Exception {
     try (Gateway gateway = Shop.start(write("listen: 127.0.0.1:0"))) {
       int port = gateway.address().getPort();
       assertThat(get(port, "/docs").statusCode()).isEqualTo(404);

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Streams without messages keep their response alive, and completed ones say so. */
+/**
+ * Heartbeats keep an idle stream alive, and an end marker stops browsers from reconnecting.
+ */
 @Timeout(300)
 class QuietStreamTest {
   private ScriptedShop shop;
@@ -86,7 +88,7 @@ class QuietStreamTest {
   }
 
   @Test
-  void a_browser_that_reconnects_after_the_end_is_told_to_stop() throws Exception {
+  void browser_that_reconnects_after_the_end_gets_204() throws Exception {
     shop.serve("", "heartbeat: 1h");
     assertThat(
             shop.send(shop.request(WATCH).header("last-event-id", "quorate-end"))

@@ -46,7 +46,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a route in a file does to calls, and what clients cannot do to it. */
+/**
+ * The settings of gRPC routes, and their protection against invalid or slow clients.
+ */
 @Timeout(300)
 class RouteTest {
   private static final String TEA = "/v1/items/tea";
@@ -142,14 +144,14 @@ class RouteTest {
   }
 
   @Test
-  void utf_8_without_escapes_keeps_its_meaning() throws Exception {
+  void unescaped_utf_8_in_a_path_is_preserved() throws Exception {
     serve("", "");
     assertThat(rest(send("GET /v1/items/茶 HTTP/1.0\r\n\r\n"))).contains("\"items/茶\"");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", QUICK_BREAKER})
-  void wrong_requests_get_their_own_error_and_open_no_breaker(String policy) throws Exception {
+  void invalid_requests_are_rejected_without_opening_the_breaker(String policy) throws Exception {
     serve("limits: {message: 64KiB}", "descriptors: " + descriptors() + "\n  " + policy);
     for (int i = 0; i < 5; i++) {
       assertThat(get(TEA + "?terse=x").statusCode()).isEqualTo(400);
@@ -175,7 +177,7 @@ class RouteTest {
 
   @Test
   @Tag("repeat")
-  void impatient_client_opens_no_breaker() throws Exception {
+  void short_client_deadlines_do_not_open_the_breaker() throws Exception {
     serve("", QUICK_BREAKER);
     for (String timeout : List.of("1n", "1m", "20m")) {
       for (int i = 0; i < 8; i++) {
@@ -202,7 +204,7 @@ class RouteTest {
 
   @Test
   @Tag("repeat")
-  void body_that_does_not_come_is_not_waited_for() throws Exception {
+  void stalled_request_body_gets_408() throws Exception {
     serve("limits: {idle: 1s}", "");
     String request = "POST /v1/items HTTP/1.1\r\nhost: a\r\ncontent-length: 9\r\n\r\n{";
     // If this thread stalls before it writes, the connection is closed as idle, without a response.
@@ -214,7 +216,7 @@ class RouteTest {
   }
 
   @Test
-  void large_requests_share_a_limit_of_memory() throws Exception {
+  void large_requests_share_a_memory_limit() throws Exception {
     serve("limits: {message: 256KiB, memory: 256KiB}", "");
     String large = " ".repeat(250_000) + "{}";
     UnknownFieldSet padding =
@@ -255,7 +257,7 @@ class RouteTest {
         "application/json;q=0.1, Application/X-NDJSON | application/x-ndjson",
             "application/json, text/event-stream | text/event-stream"
       })
-  void weights_choose_the_form_of_a_stream(String accept, String type) throws Exception {
+  void accept_weights_select_the_stream_framing(String accept, String type) throws Exception {
     assertThat(
             shop.send(shop.request("/v1/items:watch?count=1").header("accept", accept))
                 .headers()
@@ -264,7 +266,7 @@ class RouteTest {
   }
 
   @Test
-  void what_the_service_would_misread_is_refused() throws Exception {
+  void unsupported_encoding_or_http_method_is_rejected() throws Exception {
     serve("", "");
     assertThat(post(GET_ITEM, WEB + "+json", EMPTY_MESSAGE).statusCode()).isEqualTo(415);
     assertThat(shop.send(request(GET_ITEM).header("content-type", WEB)).statusCode())
@@ -286,7 +288,7 @@ class RouteTest {
   }
 
   @Test
-  void route_for_all_other_services_avoids_no_guard() throws Exception {
+  void catch_all_route_cannot_bypass_access_control() throws Exception {
     serve("callers: {keys: []}", "\n- {name: '*', to: 'HERE', public: true}");
 
     assertThat(post("/grpc.reflection.v1.ServerReflection/ServerReflectionInfo", WEB, "").body())
@@ -314,8 +316,8 @@ class RouteTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // That is what such servers have.
-  void server_with_the_earlier_reflection_is_asked_too() throws Exception {
+  @SuppressWarnings("deprecation") // Older servers implement only v1alpha.
+  void descriptor_lookup_falls_back_to_v1alpha_reflection() throws Exception {
     startService(
         InsecureServerCredentials.create(),
         io.grpc.protobuf.services.ProtoReflectionService.newInstance());
@@ -324,7 +326,7 @@ class RouteTest {
   }
 
   @Test
-  void service_and_gateway_verify_each_other() throws Exception {
+  void upstream_mutual_tls_verifies_both_sides() throws Exception {
     Certificates.make(files, "shop", "dns:shop.example");
     Certificates.make(files, "own", "dns:gateway.example");
     startService(
@@ -368,14 +370,14 @@ class RouteTest {
         "tls: {certificates: a, key: b} | '' | :2:21: tls.certificates",
         "limits: {memory: 1MiB} | '' | (expected: room for the largest message)"
       })
-  void check_finds_what_would_fail_later(String top, String route, String message) {
+  void validation_rejects_invalid_settings_before_startup(String top, String route, String message) {
     assertThatThrownBy(() -> Gateway.routes(write(top, route)))
         .isInstanceOf(GatewayConfigException.class)
         .hasMessageContaining(message);
   }
 
   @Test
-  void process_that_is_asked_to_end_answers_and_logs_its_last_call() throws Exception {
+  void terminated_process_completes_and_logs_its_last_call() throws Exception {
     Path log = files.resolve("log");
     int status = Shop.late().port();
     Path file = write("status: 127.0.0.1:" + status, "descriptors: " + descriptors());

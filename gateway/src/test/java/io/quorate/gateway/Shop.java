@@ -29,7 +29,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A service, a gateway before it, and clients. */
+/**
+ * A test fixture with a shop service, a gateway in front of it, and an HTTP client.
+ */
 final class Shop implements AutoCloseable {
   final ShopService service = new ShopService();
   final Gateway gateway;
@@ -58,7 +60,9 @@ final class Shop implements AutoCloseable {
             .start();
   }
 
-  /** A gateway that knows all its paths: a service that is too slow to tell them is asked again. */
+  /**
+   * Starts a gateway from a file, and waits until it has loaded the descriptors of all services.
+   */
   static Gateway start(Path file, ClientInterceptor... filters) throws IOException {
     Gateway started = Gateway.start(file, filters);
     awaitDescriptors(started);
@@ -118,9 +122,9 @@ final class Shop implements AutoCloseable {
     }
 
     @Override
-    public void get(Empty request, StreamObserver<Empty> answer) {
-      answer.onNext(request);
-      answer.onCompleted();
+    public void get(Empty request, StreamObserver<Empty> response) {
+      response.onNext(request);
+      response.onCompleted();
     }
 
     @Override

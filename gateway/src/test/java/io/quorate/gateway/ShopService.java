@@ -27,29 +27,37 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A service with all kinds of methods. */
+/**
+ * A test service with unary and streaming methods. Special item names trigger errors or delays.
+ */
 final class ShopService extends ShopGrpc.ShopImplBase {
-  /** Messages that {@code WatchItems} has given to gRPC. */
+  /**
+   * The number of messages that {@code WatchItems} has sent.
+   */
   final AtomicInteger watched = new AtomicInteger();
 
   final CountDownLatch cancelled = new CountDownLatch(1);
 
-  /** {@code items/held} has been asked for. */
+  /**
+   * Opens when a request for {@code items/held} arrives.
+   */
   final CountDownLatch isHeld = new CountDownLatch(1);
 
   private volatile @Nullable StreamObserver<Item> held;
 
-  /** Answers for {@code items/held}. */
+  /**
+   * Responds to the pending request for {@code items/held}.
+   */
   void release() {
-    StreamObserver<Item> answer = requireNonNull(held, "held");
-    answer.onNext(Item.getDefaultInstance());
-    answer.onCompleted();
+    StreamObserver<Item> response = requireNonNull(held, "held");
+    response.onNext(Item.getDefaultInstance());
+    response.onCompleted();
   }
 
   @Override
-  public void getItem(GetItemRequest request, StreamObserver<Item> answer) {
+  public void getItem(GetItemRequest request, StreamObserver<Item> response) {
     if (request.getName().equals("items/none")) {
-      answer.onError(
+      response.onError(
           StatusProto.toStatusRuntimeException(
               Status.newBuilder()
                   .setCode(Code.UNAVAILABLE_VALUE)
@@ -63,24 +71,26 @@ final class ShopService extends ShopGrpc.ShopImplBase {
       return;
     }
     if (request.getName().equals("items/held")) {
-      held = answer;
+      held = response;
       isHeld.countDown();
       return;
     }
     if (request.getName().equals("items/large")) {
-      answer.onNext(Item.newBuilder().setNote("x".repeat(5_000_000)).build());
-      answer.onCompleted();
+      response.onNext(Item.newBuilder().setNote("x".repeat(5_000_000)).build());
+      response.onCompleted();
       return;
     }
     if (request.getName().equals("items/slow")) {
-      return; // Its caller goes first.
+      return; // Never responds, so that the caller's deadline expires.
     }
-    answer.onNext(
+    response.onNext(
         Item.newBuilder().setName(request.getName()).setLeft(request.getTerse() ? 0 : 3).build());
-    answer.onCompleted();
+    response.onCompleted();
   }
 
-  /** Sends metadata back, that for services alone with {@code seen-} before its name. */
+  /**
+   * Echoes the request metadata. Text headers are also returned with the prefix {@code seen-}, so that tests can observe those that the gateway strips from responses.
+   */
   static final ServerInterceptor ECHO =
       new ServerInterceptor() {
         @Override
@@ -89,14 +99,14 @@ final class ShopService extends ShopGrpc.ShopImplBase {
           return next.startCall(
               new SimpleForwardingServerCall<>(call) {
                 @Override
-                public void sendHeaders(Metadata answer) {
-                  answer.merge(headers);
+                public void sendHeaders(Metadata response) {
+                  response.merge(headers);
                   for (String name : headers.keys()) {
                     if (!name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
-                      answer.put(key("seen-" + name), String.valueOf(headers.get(key(name))));
+                      response.put(key("seen-" + name), String.valueOf(headers.get(key(name))));
                     }
                   }
-                  super.sendHeaders(answer);
+                  super.sendHeaders(response);
                 }
               },
               headers);
@@ -108,14 +118,14 @@ final class ShopService extends ShopGrpc.ShopImplBase {
   }
 
   @Override
-  public void createItem(CreateItemRequest request, StreamObserver<Item> answer) {
-    answer.onNext(request.getItem().toBuilder().setNote(request.getRequestId()).build());
-    answer.onCompleted();
+  public void createItem(CreateItemRequest request, StreamObserver<Item> response) {
+    response.onNext(request.getItem().toBuilder().setNote(request.getRequestId()).build());
+    response.onCompleted();
   }
 
   @Override
-  public void watchItems(WatchItemsRequest request, StreamObserver<Item> answer) {
-    var stream = (ServerCallStreamObserver<Item>) answer;
+  public void watchItems(WatchItemsRequest request, StreamObserver<Item> response) {
+    var stream = (ServerCallStreamObserver<Item>) response;
     Item item =
         Item.newBuilder().setName("items/tea").setNote("x".repeat(request.getBytes())).build();
     stream.setOnCancelHandler(cancelled::countDown);
@@ -137,7 +147,7 @@ final class ShopService extends ShopGrpc.ShopImplBase {
   }
 
   @Override
-  public StreamObserver<Item> addItems(StreamObserver<AddItemsResponse> answer) {
+  public StreamObserver<Item> addItems(StreamObserver<AddItemsResponse> response) {
     return new StreamObserver<>() {
       private int added;
 
@@ -147,28 +157,28 @@ final class ShopService extends ShopGrpc.ShopImplBase {
       }
 
       @Override
-      public void onError(Throwable gone) {}
+      public void onError(Throwable error) {}
 
       @Override
       public void onCompleted() {
-        answer.onNext(AddItemsResponse.newBuilder().setAdded(added).build());
-        answer.onCompleted();
+        response.onNext(AddItemsResponse.newBuilder().setAdded(added).build());
+        response.onCompleted();
       }
     };
   }
 
   @Override
-  public StreamObserver<Item> echo(StreamObserver<Item> answer) {
-    return answer;
+  public StreamObserver<Item> echo(StreamObserver<Item> response) {
+    return response;
   }
 
   @Override
-  public void getPicture(GetItemRequest request, StreamObserver<HttpBody> answer) {
-    answer.onNext(
+  public void getPicture(GetItemRequest request, StreamObserver<HttpBody> response) {
+    response.onNext(
         HttpBody.newBuilder()
             .setContentType("image/png")
             .setData(ByteString.copyFromUtf8("picture"))
             .build());
-    answer.onCompleted();
+    response.onCompleted();
   }
 }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("integration")
 class StreamsInBrowserTest {
-  @SuppressWarnings("InlineFormatString") // Too long to stand in the test.
+  @SuppressWarnings("InlineFormatString") // Too long to inline.
   private static final String ROUTES =
       """
       routes:
@@ -47,7 +47,7 @@ class StreamsInBrowserTest {
         - {name: chat, path: /chat, to: 'http://127.0.0.1:%d'}\
       """;
 
-  @SuppressWarnings("InlineFormatString") // Too long to stand in the test.
+  @SuppressWarnings("InlineFormatString") // Too long to inline.
   private static final String NGINX =
       """
       daemon off;
@@ -126,12 +126,12 @@ class StreamsInBrowserTest {
     pages.createContext(
         "/",
         exchange ->
-            InstalledClientsTest.answer(exchange, "text/html;charset=utf-8", PAGE.getBytes(UTF_8)));
+            InstalledClientsTest.respond(exchange, "text/html;charset=utf-8", PAGE.getBytes(UTF_8)));
     pages.createContext(
         "/report",
         exchange -> {
           reports.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-          InstalledClientsTest.answer(exchange, "text/plain", new byte[0]);
+          InstalledClientsTest.respond(exchange, "text/plain", new byte[0]);
         });
     pages.start();
     return pages;

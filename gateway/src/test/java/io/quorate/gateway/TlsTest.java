@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Encrypted connections, over which a client and the gateway agree on HTTP/2 or HTTP/1.1. */
+/**
+ * TLS termination for HTTP/1.1 and HTTP/2, and authentication by client certificate.
+ */
 @Timeout(300)
 class TlsTest {
 
@@ -47,11 +49,11 @@ class TlsTest {
       int port = gateway.address().getPort();
       URI uri = URI.create("https://127.0.0.1:" + port + "/v1/items/tea");
       for (HttpClient.Version version : HttpClient.Version.values()) {
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
             client.send(
                 HttpRequest.newBuilder(uri).version(version).build(), BodyHandlers.ofString());
-        assertThat(answer.version()).isEqualTo(version);
-        assertThat(answer.body()).contains("items/tea");
+        assertThat(response.version()).isEqualTo(version);
+        assertThat(response.body()).contains("items/tea");
       }
 
       ManagedChannel channel =
@@ -67,7 +69,7 @@ class TlsTest {
   }
 
   @Test
-  void certificate_names_the_caller(@TempDir Path files) throws Exception {
+  void client_certificate_identifies_the_caller(@TempDir Path files) throws Exception {
     Certificates.make(files, "gateway", "dns:localhost", "ip:127.0.0.1");
     Certificates.make(files, "press", "dns:press.example", "uri:spiffe://example/press");
     Path file = files.resolve("gateway.yaml");

@@ -27,7 +27,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A gateway before two instances of an HTTP or gRPC service, the second of which can be broken. */
+/**
+ * A gateway in front of two instances of an HTTP or gRPC service, with fault injection in the second.
+ */
 final class TwoEndpoints implements AutoCloseable {
   enum Fault {
     NONE,

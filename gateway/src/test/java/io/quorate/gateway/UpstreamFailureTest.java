@@ -28,7 +28,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What clients see when the way to a service fails, and that one call never affects another. */
+/**
+ * The errors that clients get when an upstream fails, and the isolation between calls.
+ */
 @Timeout(300)
 class UpstreamFailureTest {
   private ScriptedShop shop;

@@ -40,14 +40,18 @@ final class AdaptiveLimit implements ConcurrencyLimit {
   /** Below {@code 1 / TOLERANCE}, so that a probe finds no queue if the base latency is right. */
   private static final double PROBE_RATIO = 0.4;
 
-  /** The limit doubles in each window without a queue, so after these it is not the reason. */
+  /**
+   * The consecutive windows with normal latency after which shedding may stop. The limit doubles in each of them, so by then it is no longer what keeps latency low.
+   */
   private static final int NORMAL_WINDOWS = 3;
 
   private static final int SAMPLES_MIN = 10;
   private static final int SAMPLES_MAX = 200;
   private static final long WINDOW = Duration.ofMillis(50).toNanos();
 
-  /** Longer, because noise in these windows moves the limit. */
+  /**
+   * The window while shedding. It is longer, because measurement noise then moves the limit.
+   */
   private static final long SHEDDING_WINDOW = Duration.ofMillis(200).toNanos();
 
   private static final long CALM = Duration.ofSeconds(2).toNanos();
@@ -217,12 +221,12 @@ final class AdaptiveLimit implements ConcurrencyLimit {
     if (isShedding) {
       adjust(now, previous);
     } else {
-      watch(now, previous);
+      detectOverload(now, previous);
     }
   }
 
   /** Looks for evidence of overload. */
-  private void watch(long now, LoadSample window) {
+  private void detectOverload(long now, LoadSample window) {
     timeouts = window.isTimingOut() ? timeouts + window.timeouts() : 0;
     if (isCalm(now, droppedAt)) {
       timeouts = 0;
@@ -245,18 +249,18 @@ final class AdaptiveLimit implements ConcurrencyLimit {
     if (queue.observe(now, window, inFlightNow.getAsInt())) {
       limit = deadlineLimit(queue.capacity(), window, DEADLINE_RATIO);
     } else {
-      learn(window);
+      updateBaseline(window);
       limit = max;
     }
     critical = limit;
   }
 
-  private void learn(LoadSample window) {
+  private void updateBaseline(LoadSample window) {
     if (usualLatency == 0) {
       usualLatency = window.latency();
       usualInFlight = window.inFlight();
     } else if (window.latency() > usualLatency * TOLERANCE) {
-      usualLatency *= 1.05; // Only a lasting change is the new normal.
+      usualLatency *= 1.05; // Adapt slowly, so that a spike does not become the baseline.
     } else {
       usualLatency += (window.latency() - usualLatency) / 8;
       usualInFlight += (window.inFlight() - usualInFlight) / 8;
@@ -327,7 +331,7 @@ final class AdaptiveLimit implements ConcurrencyLimit {
     base = base == 0 ? latency : Math.min(base, latency);
     boolean isSlow = latency > target(window) * NOISE && window.inFlight() <= exact * NOISE;
     if (isSlow && wasSlow) {
-      base = latency; // Fewer calls are no faster, so the service itself has become slower.
+      base = latency; // Less concurrency did not help, so the service itself is slower.
     }
     wasSlow = isSlow && !wasSlow;
     if (now - probedAt > PROBE_INTERVAL) {
@@ -339,7 +343,7 @@ final class AdaptiveLimit implements ConcurrencyLimit {
     if (gradient < 1) {
       lower(now, Math.min(exact, Math.max(exact, window.inFlight()) * gradient));
     } else if (wasRejected && !isCalm(now, droppedAt)) {
-      set(exact + Math.sqrt(exact) / 2); // Latency does not show the service's own limit.
+      set(exact + Math.sqrt(exact) / 2); // Grow slowly: latency does not predict rejections.
     } else {
       // The calls in flight lag behind a new limit, and do not include the reserved permits.
       double needed = window.inFlight() * gradient + ConcurrencyGate.reserved(limit);

@@ -33,7 +33,7 @@ final class AsyncCall<T extends @Nullable Object> {
   /** Guards the remaining fields. */
   private final ReentrantLock lock = new ReentrantLock();
 
-  private final List<One> inFlight = new ArrayList<>();
+  private final List<AsyncAttempt> inFlight = new ArrayList<>();
   private final CallRetries retries;
   private int attempts;
   private int hedges;
@@ -75,14 +75,14 @@ final class AsyncCall<T extends @Nullable Object> {
   }
 
   /** An attempt in flight. */
-  private final class One extends Attempt {
-    private final AtomicBoolean over = new AtomicBoolean();
+  private final class AsyncAttempt extends Attempt {
+    private final AtomicBoolean isFinished = new AtomicBoolean();
     private volatile @Nullable CompletionStage<T> stage;
 
     /** When to start a hedge; {@link Long#MAX_VALUE} for never. */
     private long hedgeNanos;
 
-    One(int granted, long now) {
+    AsyncAttempt(int granted, long now) {
       super(environment, settings, importance, granted, now, endNanos);
       long after = settings.hedging().nanos();
       hedgeNanos = mayHedge() && after > 0 ? now + after : Long.MAX_VALUE;
@@ -107,13 +107,13 @@ final class AsyncCall<T extends @Nullable Object> {
     }
 
     void run() {
-      if (over.get()) {
+      if (isFinished.get()) {
         return;
       }
       try {
         CompletionStage<T> begun = task.get();
         stage = begun;
-        if (over.get()) {
+        if (isFinished.get()) {
           cancelStage(); // The attempt was dropped, or expired, before it had a stage.
         }
         var unused = begun.whenComplete((value, failure) -> end(value, failure, false));
@@ -123,7 +123,7 @@ final class AsyncCall<T extends @Nullable Object> {
     }
 
     private void end(@Nullable T value, @Nullable Throwable thrown, boolean isLate) {
-      if (!over.compareAndSet(false, true)) {
+      if (!isFinished.compareAndSet(false, true)) {
         HttpResponses.discard(value);
         return;
       }
@@ -149,7 +149,7 @@ final class AsyncCall<T extends @Nullable Object> {
 
     /** Ends the attempt because another has won, or because the call was cancelled. */
     void drop(boolean hasLost) {
-      if (over.compareAndSet(false, true)) {
+      if (isFinished.compareAndSet(false, true)) {
         environment.watch().end(this);
         long now = environment.ticker().nanos();
         if (hasLost) {
@@ -183,7 +183,7 @@ final class AsyncCall<T extends @Nullable Object> {
     }
     CompletableFuture<Integer> permit = settings.gate().enqueue(importance, now);
     if (permit.isDone()) {
-      waited(permit.join());
+      onPermitResult(permit.join());
       return;
     }
     waiting = permit;
@@ -193,14 +193,14 @@ final class AsyncCall<T extends @Nullable Object> {
         permit.thenAccept(
             granted -> {
               timer.cancel();
-              onExecutor(() -> waited(granted));
+              onExecutor(() -> onPermitResult(granted));
             });
     if (result.isDone()) {
       permit.complete(ConcurrencyGate.REFUSED);
     }
   }
 
-  private void waited(int granted) {
+  private void onPermitResult(int granted) {
     if (granted != ConcurrencyGate.REFUSED) {
       attempt(granted);
     } else if (!result.isDone()) {
@@ -209,17 +209,17 @@ final class AsyncCall<T extends @Nullable Object> {
   }
 
   private void attempt(int granted) {
-    One next = null;
+    AsyncAttempt next = null;
     CallRefusedException rejection = null;
     lock.lock();
     try {
       long now = environment.ticker().nanos();
       if (!result.isDone()) {
-        next = new One(granted, now);
+        next = new AsyncAttempt(granted, now);
         if (attempts++ == 0) {
           settings.budget().called();
         }
-        // Watched before another thread can end it.
+        // Register the attempt before another thread can see it and unregister it.
         environment.watch().begin(next);
         inFlight.add(next);
         replaceLast(null);
@@ -238,7 +238,9 @@ final class AsyncCall<T extends @Nullable Object> {
     }
   }
 
-  /** Once the call has been sent, its caller gets an outcome of that, never the rejection. */
+  /**
+   * Handles a rejected attempt. A rejection promises that nothing was sent, so after an earlier attempt the caller gets that attempt's outcome instead.
+   */
   private void refused(CallRefusedException rejection) {
     Outcome<T> outcome;
     lock.lock();
@@ -277,7 +279,7 @@ final class AsyncCall<T extends @Nullable Object> {
     attempt(ConcurrencyGate.REFUSED);
   }
 
-  private void ended(One attempt, Classification found, Outcome<T> outcome, long now) {
+  private void ended(AsyncAttempt attempt, Classification found, Outcome<T> outcome, long now) {
     long backoff;
     lock.lock();
     try {
@@ -325,7 +327,7 @@ final class AsyncCall<T extends @Nullable Object> {
   }
 
   private void cleanUp(boolean hasWinner) {
-    List<One> rest;
+    List<AsyncAttempt> rest;
     lock.lock();
     try {
       rest = List.copyOf(inFlight);

@@ -149,7 +149,8 @@ abstract class Attempt extends CallWatch.Watched {
           && failure != null
           && settings.breaker().window().skipsUnknown(failure)) {
         uncount();
-        // One more probe, so that business exceptions cannot keep a half-open breaker narrow.
+        // Release a second probe permit, so that inconclusive business exceptions widen a
+        // half-open breaker instead of throttling a healthy service indefinitely.
         settings.breaker().cancel(entered);
       } else {
         count(now, settings.breaker().window().toRecord(found, result, failure));

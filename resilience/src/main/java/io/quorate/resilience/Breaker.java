@@ -31,15 +31,21 @@ final class Breaker {
   private static final Duration LEASE_MIN = Duration.ofSeconds(1);
 
   private sealed interface State {
-    /** The number of this state. */
+    /**
+     * Returns the generation of this state, by which results from earlier states are ignored.
+     */
     long number();
 
-    /** While {@code isNew} the window may still be open. */
+    /**
+     * Admits all calls. While {@code isNew}, the resilience4j window has not been reset yet, so its open state must not reopen this breaker.
+     */
     record Closed(long number, boolean isNew) implements State {}
 
     record Open(long number, int times, long sinceNanos, long untilNanos) implements State {}
 
-    /** {@code free} calls may still begin, {@code missing} results are needed. */
+    /**
+     * Admits {@code free} more probes, and closes after {@code missing} more successes.
+     */
     record HalfOpen(long number, int times, long sinceNanos, int free, int missing)
         implements State {
 
@@ -55,7 +61,7 @@ final class Breaker {
 
   private final ResultWindow results;
   private final CircuitBreaker window;
-  private final Retry pauses;
+  private final Retry backoff;
   private final int probes;
   private final long leaseNanos;
   private final long seed;
@@ -102,12 +108,12 @@ final class Breaker {
    * Creates a closed breaker.
    *
    * @param results if other code opens or closes its breaker, this one follows
-   * @param pauses the backoff between rounds of probes
+   * @param backoff the backoff between rounds of probes
    * @param probes how many calls must succeed to close the breaker
    */
   Breaker(
       ResultWindow results,
-      Retry pauses,
+      Retry backoff,
       int probes,
       long leaseNanos,
       long seed,
@@ -115,7 +121,7 @@ final class Breaker {
     this.listener = listener;
     this.results = results;
     this.window = results.breaker();
-    this.pauses = pauses;
+    this.backoff = backoff;
     this.probes = probes;
     this.leaseNanos = leaseNanos;
     this.seed = seed;
@@ -133,17 +139,17 @@ final class Breaker {
       if (shared == CircuitBreaker.State.FORCED_OPEN) {
         return REFUSED;
       }
-      boolean isShut =
+      boolean isWindowClosed =
           shared != CircuitBreaker.State.OPEN && shared != CircuitBreaker.State.HALF_OPEN;
       switch (current) {
         case State.Closed closed -> {
-          if (isShut || closed.isNew) {
+          if (isWindowClosed || closed.isNew) {
             return closed.number;
           }
           open(closed, 1, now);
         }
         case State.Open open -> {
-          if (isShut) {
+          if (isWindowClosed) {
             if (state.compareAndSet(open, new State.Closed(open.number + 1, false))) {
               listener.changed(PolicyEvent.Type.BREAKER_CLOSED, "closed through resilience4j");
             }
@@ -170,7 +176,7 @@ final class Breaker {
 
   private boolean open(State from, int times, long now) {
     long number = from.number() + 1;
-    long pause = pauses.pauseAfter(times, seed + number).toNanos();
+    long pause = backoff.pauseAfter(times, seed + number).toNanos();
     if (!state.compareAndSet(from, new State.Open(number, times, now, now + pause))) {
       return false;
     }
@@ -217,7 +223,9 @@ final class Breaker {
     }
   }
 
-  /** Returns false if another thread has changed the state meanwhile. */
+  /**
+   * Applies a probe's result. Returns false if another thread has changed the state meanwhile.
+   */
   private boolean probed(
       State.HalfOpen half, long now, long latencyNanos, @Nullable Throwable failure) {
     if (failure != null && results.isIgnored(failure)) {
@@ -239,7 +247,9 @@ final class Breaker {
     return true;
   }
 
-  /** Records that an admitted call produced no evidence. */
+  /**
+   * Records that an admitted call was inconclusive. If it was a probe, another one is admitted.
+   */
   void cancel(long entered) {
     while (state.get() instanceof State.HalfOpen half
         && half.number == entered
@@ -265,7 +275,9 @@ final class Breaker {
             Math.max(0, metrics.getSlowCallRate()));
   }
 
-  /** Describes the state for people. */
+  /**
+   * Returns a human-readable description of the state.
+   */
   String describe(long now) {
     return switch (state.get()) {
       case State.Closed closed -> "closed";

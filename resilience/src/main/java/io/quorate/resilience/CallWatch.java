@@ -13,59 +13,69 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices calls that take too long. They stand in a table that one timer goes through every {@link
- * #PERIOD}: for a call that costs much less than a timer of its own.
+ * Enforces the timeouts of calls in flight. Calls register in a lock-free table that a single timer scans every {@link #PERIOD}, which is much cheaper than scheduling a timer for each call.
  */
 final class CallWatch {
   private static final Logger LOG = LoggerFactory.getLogger(CallWatch.class);
 
-  /** How late a call may be noticed. */
+  /**
+   * The scan interval, which is the resolution of all timeouts.
+   */
   static final Duration PERIOD = Duration.ofMillis(5);
 
-  /** A call that is watched. */
+  /**
+   * A registered call with a deadline.
+   */
   abstract static class Watched {
-    /** When {@link #due} is called. */
+    /**
+     * The time from which scans invoke {@link #due}.
+     */
     volatile long dueNanos;
 
-    private int place;
+    private int slot;
 
     /**
-     * Its time has come. May set another one. On the timers' thread; must be quick.
-     *
-     * @param nowNanos not before {@link #dueNanos}
+     * Handles the expiry of {@link #dueNanos}, and may set a later one. Runs on the timer thread, and must be quick.
+     * @param nowNanos the current time, not before {@link #dueNanos}
      */
     abstract void due(long nowNanos);
   }
 
-  private static final int PLACES = 1024;
+  private static final int SLOTS = 1024;
   private static final int TRIES = 8;
-  private static final int NO_PLACE = -1;
+  private static final int NO_SLOT = -1;
 
-  /** After so many periods without a call the timer stops. */
-  private static final int QUIET_MAX = 100;
+  /**
+   * The number of consecutive empty scans after which the timer stops until the next call.
+   */
+  private static final int EMPTY_SCANS_MAX = 100;
 
   private final Ticker ticker;
   private final Timers timers;
   private final int tries;
-  private final AtomicReferenceArray<Watched> table = new AtomicReferenceArray<>(PLACES);
+  private final AtomicReferenceArray<Watched> table = new AtomicReferenceArray<>(SLOTS);
 
-  /** Those that found no place in the table. */
-  private final Set<Watched> others;
+  /**
+   * The calls that found no free slot in the table.
+   */
+  private final Set<Watched> overflow;
 
-  private final AtomicBoolean looks = new AtomicBoolean();
+  private final AtomicBoolean isScanning = new AtomicBoolean();
 
-  /** Used by the timer only. */
-  private int quiet;
+  /**
+   * Confined to the timer thread.
+   */
+  private int emptyScans;
 
   CallWatch(Ticker ticker, Timers timers) {
     this(ticker, timers, TRIES, ConcurrentHashMap.newKeySet());
   }
 
-  private CallWatch(Ticker ticker, Timers timers, int tries, Set<Watched> others) {
+  private CallWatch(Ticker ticker, Timers timers, int tries, Set<Watched> overflow) {
     this.ticker = ticker;
     this.timers = timers;
     this.tries = tries;
-    this.others = others;
+    this.overflow = overflow;
   }
 
   /**
@@ -79,66 +89,71 @@ final class CallWatch {
   /** Watches a call until {@link #end}. */
   void begin(Watched call) {
     int first = (int) ((Thread.currentThread().threadId() * 0x9E3779B97F4A7C15L) >>> 54);
-    if (!isPlaced(call, first)) {
-      call.place = NO_PLACE;
-      others.add(call);
+    if (!tryClaimSlot(call, first)) {
+      call.slot = NO_SLOT;
+      overflow.add(call);
     }
-    if (!looks.get() && looks.compareAndSet(false, true)) {
-      timers.after(PERIOD, this::look);
+    if (!isScanning.get() && isScanning.compareAndSet(false, true)) {
+      timers.after(PERIOD, this::scan);
     }
   }
 
-  /** A thread that waits has one call; an event loop has many, which need room elsewhere. */
-  private boolean isPlaced(Watched call, int first) {
+  /**
+   * Claims a slot, first the one that the thread hashes to and then random ones. A blocking thread usually has one call in flight, while an event loop has many.
+   */
+  private boolean tryClaimSlot(Watched call, int first) {
     for (int i = 0; i < tries; i++) {
-      // Set before others can see the call: one of them may end it at once.
-      call.place = i == 0 ? first : ThreadLocalRandom.current().nextInt(PLACES);
-      if (table.get(call.place) == null && table.compareAndSet(call.place, null, call)) {
+      // Set the slot before publishing the call, because another thread may end it immediately.
+      call.slot = i == 0 ? first : ThreadLocalRandom.current().nextInt(SLOTS);
+      if (table.get(call.slot) == null && table.compareAndSet(call.slot, null, call)) {
         return true;
       }
     }
     return false;
   }
 
-  /** Ends the watch. Once. */
+  /**
+   * Unregisters a call. Must be called only once, because its slot may be reused.
+   */
   void end(Watched call) {
-    if (call.place == NO_PLACE) {
-      others.remove(call);
+    if (call.slot == NO_SLOT) {
+      overflow.remove(call);
     } else {
-      table.set(call.place, null);
+      table.set(call.slot, null);
     }
   }
 
-  private void look() {
+  private void scan() {
     long now = ticker.nanos();
-    boolean isEmpty = others.isEmpty();
-    for (int i = 0; i < PLACES; i++) {
+    boolean isEmpty = overflow.isEmpty();
+    for (int i = 0; i < SLOTS; i++) {
       Watched call = table.get(i);
       if (call != null) {
         isEmpty = false;
         check(call, now);
       }
     }
-    others.forEach(call -> check(call, now));
-    quiet = isEmpty ? quiet + 1 : 0;
-    if (quiet >= QUIET_MAX) {
-      quiet = 0;
-      looks.set(false);
-      // A call may have begun while the timer still seemed to run.
-      if (!hasCalls() || !looks.compareAndSet(false, true)) {
+    overflow.forEach(call -> check(call, now));
+    emptyScans = isEmpty ? emptyScans + 1 : 0;
+    if (emptyScans >= EMPTY_SCANS_MAX) {
+      emptyScans = 0;
+      isScanning.set(false);
+      // Check again after clearing the flag. A call that registered during this scan saw the timer
+      // as running and did not start it, so it would otherwise never time out.
+      if (!hasCalls() || !isScanning.compareAndSet(false, true)) {
         return;
       }
     }
-    timers.after(PERIOD, this::look);
+    timers.after(PERIOD, this::scan);
   }
 
   private boolean hasCalls() {
-    for (int i = 0; i < PLACES; i++) {
+    for (int i = 0; i < SLOTS; i++) {
       if (table.get(i) != null) {
         return true;
       }
     }
-    return !others.isEmpty();
+    return !overflow.isEmpty();
   }
 
   private static void check(Watched call, long now) {
@@ -148,7 +163,7 @@ final class CallWatch {
     try {
       call.due(now);
     } catch (RuntimeException | Error e) {
-      // The others must still be watched.
+      // One failing callback must not stop the timeouts of the other calls.
       call.dueNanos = Long.MAX_VALUE;
       LOG.error("resilience.watch.failed", e);
     }

@@ -38,7 +38,9 @@ public final class Classification {
   private static final Classification SUCCESS = new Classification(Kind.SUCCESS, Retry.NEVER);
   private static final Duration DELAY_MAX = Duration.ofDays(365);
 
-  /** A failure that lowers the concurrency limit too, unless the caller was impatient. */
+  /**
+   * A failure that also lowers the concurrency limit, unless the caller's deadline was too short.
+   */
   static final Classification TIMEOUT = new Classification(Kind.FAILURE, Retry.ALWAYS);
 
   /**

@@ -47,8 +47,8 @@ final class ConcurrencyGate {
    */
   int tryEnter(Importance importance, long now) {
     do {
-      int room = room(importance, now);
-      for (int taken = inFlight.get(); taken < room; taken = inFlight.get()) {
+      int allowed = allowed(importance, now);
+      for (int taken = inFlight.get(); taken < allowed; taken = inFlight.get()) {
         if (inFlight.compareAndSet(taken, taken + 1)) {
           return taken + 1;
         }
@@ -67,7 +67,7 @@ final class ConcurrencyGate {
     return Math.min(limit / 2, Math.max(RESERVED_MIN, limit / 5));
   }
 
-  private int room(Importance importance, long now) {
+  private int allowed(Importance importance, long now) {
     if (importance == Importance.CRITICAL) {
       if (now - criticalAt > NOTED_NANOS) {
         criticalAt = now;
@@ -76,14 +76,14 @@ final class ConcurrencyGate {
     }
     int all = limit.current();
     int reserved = reserved(all);
-    int room = now - criticalAt < RESERVED_NANOS ? all - reserved : all;
+    int allowed = now - criticalAt < RESERVED_NANOS ? all - reserved : all;
     if (importance == Importance.NORMAL) {
       if (now - normalAt > NOTED_NANOS) {
         normalAt = now;
       }
-      return room;
+      return allowed;
     }
-    return now - normalAt < RESERVED_NANOS ? Math.max(1, room - reserved) : room;
+    return now - normalAt < RESERVED_NANOS ? Math.max(1, allowed - reserved) : allowed;
   }
 
   /** Returns the permit of a call that has ended; see {@link ConcurrencyLimit#ended}. */

@@ -33,7 +33,9 @@ interface ConcurrencyLimit {
     return false;
   }
 
-  /** Returns whether the limit is lowered, and a call that began with so many used much of it. */
+  /**
+   * Returns whether load is being shed and {@code inFlight} is high relative to the lowered limit. A timeout at that concurrency suggests overload rather than an outage.
+   */
   default boolean isExcess(int inFlight) {
     return false;
   }

@@ -30,10 +30,14 @@ public final class EndpointBreakerProvider extends LoadBalancerProvider {
   private static final List<Map<String, ?>> ROUND_ROBIN = List.of(Map.of("round_robin", Map.of()));
   private static final int PRIORITY = 5;
 
-  /** The settings, when they were read. */
+  /**
+   * The parsed settings: those of the circuit breakers, and those of the child policy.
+   */
   record Config(PolicyConfig policy, Object child) {}
 
-  /** Without any settings, as when the policy is chosen by its name alone. */
+  /**
+   * Returns the settings that apply when the policy is selected by name only.
+   */
   static Config defaults() {
     return (Config)
         Objects.requireNonNull(
@@ -64,7 +68,9 @@ public final class EndpointBreakerProvider extends LoadBalancerProvider {
     return new EndpointBreakers(helper, Ticker.system());
   }
 
-  /** Without {@code childPolicy} servers take turns; without {@code policy} there are defaults. */
+  /**
+   * Parses the settings. The defaults are round robin and {@link PolicyConfig#defaults}.
+   */
   @Override
   @SuppressWarnings("unchecked") // Each element is checked.
   public ConfigOrError parseLoadBalancingPolicyConfig(Map<String, ?> config) {

@@ -30,11 +30,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets another load balancer pick again when it picks a server whose circuit breaker is open. So it
- * works with any that does not always pick the same one, and the connections stay as they are.
+ * A load balancer that wraps a child policy, and picks again if the chosen endpoint's circuit breaker is open. It works with any child that varies its picks, and leaves connections open.
  */
 final class EndpointBreakers extends LoadBalancer {
-  /** How often another server is asked for. With half of them out, one pick in 256 finds none. */
+  /**
+   * The maximum picks per call. With half the endpoints ejected, all 8 miss for one call in 256.
+   */
   private static final int PICKS_MAX = 8;
 
   private static final Attributes.Key<Endpoint> ENDPOINT = Attributes.Key.create("quorate-breaker");
@@ -42,17 +43,23 @@ final class EndpointBreakers extends LoadBalancer {
   private final Helper helper;
   private final Ticker ticker;
 
-  /** Of all endpoints, so that one that has never responded is compared with the others. */
+  /**
+   * Shared by all endpoints, so that one that has never responded is compared with the others.
+   */
   private final ResponseTimes responses;
 
   private final GracefulSwitchLoadBalancer child;
 
-  /** By each of their addresses; used where gRPC tells of changes, one after the other. */
+  /**
+   * The endpoints by each of their addresses. Confined to gRPC's synchronization context.
+   */
   private Map<SocketAddress, Endpoint> byAddress = Map.of();
 
   private volatile List<Endpoint> endpoints = List.of();
 
-  /** The connections that work; confined like {@link #byAddress}. */
+  /**
+   * The subchannels in the READY state; confined like {@link #byAddress}.
+   */
   private final Set<Connection> ready = new LinkedHashSet<>();
 
   EndpointBreakers(Helper helper, Ticker ticker) {
@@ -62,19 +69,25 @@ final class EndpointBreakers extends LoadBalancer {
     child = new GracefulSwitchLoadBalancer(new ChildHelper());
   }
 
-  /** A server. */
+  /**
+   * One server and its circuit breaker.
+   */
   private static final class Endpoint {
     private final SocketAddress address;
     private final String name;
 
-    /** Decides who is left out if too many would be; each client leaves out others. */
+    /**
+     * The ejection priority if too many breakers are open. Random, so that clients choose differently.
+     */
     private final long rank = ThreadLocalRandom.current().nextLong();
 
     private PolicyConfig config;
     private volatile long timeoutNanos;
     private volatile Breaker breaker;
 
-    /** How many connections work, and no other load balancer has taken them out. */
+    /**
+     * The number of this endpoint's subchannels that are reported as READY.
+     */
     private final AtomicInteger connections = new AtomicInteger();
 
     Endpoint(SocketAddress address, PolicyConfig config) {
@@ -94,7 +107,9 @@ final class EndpointBreakers extends LoadBalancer {
           new PolicyEvents(name, Runnable::run));
     }
 
-    /** New settings begin with a closed breaker; the same ones change nothing. */
+    /**
+     * Replaces the breaker with a closed one if the settings have changed.
+     */
     void configure(PolicyConfig next) {
       if (!next.equals(config)) {
         config = next;
@@ -102,8 +117,10 @@ final class EndpointBreakers extends LoadBalancer {
       }
     }
 
-    /** Whether it is left out although another one may be. */
-    boolean isOutBefore(Endpoint other) {
+    /**
+     * Returns whether this endpoint counts towards the ejection limit ahead of {@code other}.
+     */
+    boolean isEjectedBefore(Endpoint other) {
       return connections.get() == 0 || (rank < other.rank && !breaker.isClosed());
     }
   }
@@ -145,12 +162,14 @@ final class EndpointBreakers extends LoadBalancer {
     child.shutdown();
   }
 
-  /** Whether a server may be left out: those that are, are at most half of all. */
-  private boolean mayBeOut(Endpoint picked) {
+  /**
+   * Returns whether an endpoint may be ejected. At most half of the endpoints may be, including disconnected ones, so that a widespread failure does not overload the remaining few.
+   */
+  private boolean mayEject(Endpoint picked) {
     List<Endpoint> all = endpoints;
     int others = 0;
     for (Endpoint each : all) {
-      others += each != picked && each.isOutBefore(picked) ? 1 : 0;
+      others += each != picked && each.isEjectedBefore(picked) ? 1 : 0;
     }
     return (others + 1) * 2 <= all.size();
   }
@@ -168,17 +187,19 @@ final class EndpointBreakers extends LoadBalancer {
       if (entered != Breaker.REFUSED) {
         return PickResult.withSubchannel(
             requireNonNull(picked.getSubchannel()),
-            new Results(
+            new OutcomeTracers(
                 breaker, entered, isTimed, endpoint.timeoutNanos, picked.getStreamTracerFactory()));
       }
-      if (i == PICKS_MAX || !mayBeOut(endpoint)) {
-        return picked; // Rather a doubtful server than none.
+      if (i == PICKS_MAX || !mayEject(endpoint)) {
+        return picked; // Fail open: an unhealthy endpoint is better than none.
       }
       picked = picker.pickSubchannel(args);
     }
   }
 
-  /** What the child sees of the channel. */
+  /**
+   * Wraps the subchannels and pickers that the child policy creates.
+   */
   private final class ChildHelper extends ForwardingLoadBalancerHelper {
     @Override
     protected Helper delegate() {
@@ -248,7 +269,9 @@ final class EndpointBreakers extends LoadBalancer {
     }
   }
 
-  /** A connection that knows its server. */
+  /**
+   * A subchannel that carries its endpoint as an attribute and tracks its readiness.
+   */
   private final class Connection extends ForwardingSubchannel {
     private final Subchannel connection;
     private final Endpoint endpoint;
@@ -297,18 +320,20 @@ final class EndpointBreakers extends LoadBalancer {
   }
 
   /** Reports the outcome of a call to a breaker. */
-  private final class Results extends ClientStreamTracer.Factory {
+  private final class OutcomeTracers extends ClientStreamTracer.Factory {
     private final Breaker breaker;
     private final long entered;
 
-    /** Whether it counts how long the call takes: a stream may last for hours. */
+    /**
+     * Whether the call's duration counts as latency; false for streams, which may last for hours.
+     */
     private final boolean isTimed;
 
     private final long timeoutNanos;
 
     private final ClientStreamTracer.@Nullable Factory others;
 
-    Results(
+    OutcomeTracers(
         Breaker breaker,
         long entered,
         boolean isTimed,

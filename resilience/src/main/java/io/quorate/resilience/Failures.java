@@ -71,7 +71,9 @@ final class Failures {
     }
   }
 
-  /** Returns whether the caller broke the attempt off. */
+  /**
+   * Returns whether the caller cancelled or interrupted the attempt.
+   */
   static boolean isCancellation(Throwable failure) {
     return chain(failure).stream()
         .anyMatch(

@@ -6,8 +6,7 @@ import io.grpc.ServerCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Interrupts the thread that handles a call at a server once its caller does not wait any more: its
- * time is up, or it has cancelled the call.
+ * Interrupts a server's handler thread when its call is cancelled or its deadline expires.
  */
 final class InterruptibleListener<Q> extends SimpleForwardingServerCallListener<Q> {
 
@@ -19,8 +18,7 @@ final class InterruptibleListener<Q> extends SimpleForwardingServerCallListener<
   }
 
   /**
-   * Nobody waits any more. gRPC cancels the context on a thread of the server's own, which comes
-   * too late when all of them are busy. Any thread.
+   * Interrupts the running handler, and any later one. Context cancellation alone is not enough: gRPC delivers it on the server's executor, which is too late if all its threads are busy. Thread-safe.
    */
   void stop() {
     isStopped = true;
@@ -30,13 +28,17 @@ final class InterruptibleListener<Q> extends SimpleForwardingServerCallListener<
     }
   }
 
-  /** Handles a request that streams. */
+  /**
+   * Covers client-streaming calls, whose handler runs for each message.
+   */
   @Override
   public void onMessage(Q message) {
     handle(() -> super.onMessage(message));
   }
 
-  /** Handles the one request of a call that does not stream. */
+  /**
+   * Covers calls with a single request, whose handler runs on half-close.
+   */
   @Override
   public void onHalfClose() {
     handle(super::onHalfClose);

@@ -3,7 +3,11 @@ package io.quorate.resilience;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
-/** Interrupts the thread that made it while a task runs there, and never after it has ended. */
+/**
+ * Lets other threads interrupt the thread that created this object, but only during one task.
+ * 
+ * <p>No interrupt may be delivered after {@link #end} returns, because it would hit unrelated work on the same thread. An interrupter therefore holds the state {@code INTERRUPTING} while it calls {@link Thread#interrupt}, and {@code end} waits for it to finish before clearing the interrupt flag.
+ */
 final class Interruption {
   private static final int RUNNING = 0;
   private static final int INTERRUPTING = 1;
@@ -23,12 +27,16 @@ final class Interruption {
   private final Thread thread = Thread.currentThread();
   private volatile int state;
 
-  /** Interrupts it, also once more; returns whether the task has not ended. Any thread. */
+  /**
+   * Interrupts the task, even if it was interrupted before, and returns whether it did. Thread-safe.
+   */
   boolean interrupt() {
     return interruptIf(RUNNING) || interruptIf(INTERRUPTED);
   }
 
-  /** Interrupts it unless that was done before. Any thread. */
+  /**
+   * Interrupts the task unless it has ended or was already interrupted. Thread-safe.
+   */
   void interruptOnce() {
     interruptIf(RUNNING);
   }
@@ -42,7 +50,9 @@ final class Interruption {
     return false;
   }
 
-  /** The task has ended; returns whether it was interrupted. Its thread is not any more then. */
+  /**
+   * Ends the task, and returns whether this object interrupted it, in which case the interrupt flag is cleared. Must be called once, on the task's thread.
+   */
   boolean end() {
     if (STATE.compareAndSet(this, RUNNING, ENDED)) {
       return false;

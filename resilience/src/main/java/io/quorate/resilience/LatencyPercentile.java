@@ -1,35 +1,34 @@
 package io.quorate.resilience;
 
 /**
- * A percentile of latencies, followed without keeping any: each latency above the estimate raises
- * it a little, each one below lowers it less, in the proportion in which both should occur. Any
- * thread; when two change it at the same time, one change may be lost.
+ * A streaming estimate of a latency percentile, in constant memory. Each sample above the estimate raises it and each other sample lowers it, with steps that balance at the target percentile. Concurrent updates are safe, but one of them may be lost.
  */
 final class LatencyPercentile {
   private static final double STEP = 0.05;
 
-  private final double share;
+  private final double quantile;
   private volatile double nanos;
 
   /**
-   * No latency yet.
-   *
-   * @param share of the latencies that are below it, 0..1
+   * Creates an estimator without samples.
+   * @param quantile the percentile to estimate, from 0 to 1
    */
-  LatencyPercentile(double share) {
-    this.share = share;
+  LatencyPercentile(double quantile) {
+    this.quantile = quantile;
   }
 
   void record(long latencyNanos) {
-    double now = nanos;
-    if (now == 0) {
+    double estimate = nanos;
+    if (estimate == 0) {
       nanos = latencyNanos;
     } else {
-      nanos = latencyNanos > now ? now * (1 + STEP * share) : now * (1 - STEP * (1 - share));
+      nanos = latencyNanos > estimate ? estimate * (1 + STEP * quantile) : estimate * (1 - STEP * (1 - quantile));
     }
   }
 
-  /** The estimate; 0 without a latency. */
+  /**
+   * Returns the estimate, or 0 before the first sample.
+   */
   long nanos() {
     return (long) nanos;
   }

@@ -2,10 +2,9 @@ package io.quorate.resilience;
 
 /**
  * A state change of a {@link Policy} or a {@link ServerLimit}. Each is also written to the log.
- *
  * @param policy the name of the policy or server limit
  * @param type the change
- * @param detail the reason, for people; its wording may change
+ * @param detail the human-readable reason; its wording may change
  */
 public record PolicyEvent(String policy, Type type, String detail) {
 

@@ -56,7 +56,9 @@ public final class PolicyMeters {
     private final Tags tags;
     private final List<Meter> gauges;
 
-    /** By the type of error: finding a meter in a registry costs more than recording. */
+    /**
+     * Timers cached by error type, because a registry lookup costs more than recording a value.
+     */
     private final Map<String, Timer> attempts = new ConcurrentHashMap<>();
 
     private final AtomicBoolean hasFailed = new AtomicBoolean();
@@ -73,7 +75,7 @@ public final class PolicyMeters {
     }
 
     private Gauge gauge(String name, ToDoubleFunction<PolicySettings> value) {
-      // Else a registry keeps the one that it has under this name.
+      // Remove any existing gauge with this name, which the registry would otherwise keep.
       registry.find(name(name)).tags(tags).gauges().forEach(registry::remove);
       return Gauge.builder(name(name), runtime, policy -> value.applyAsDouble(policy.settings()))
           .tags(tags)
@@ -131,7 +133,7 @@ public final class PolicyMeters {
 
     @Override
     public void close() {
-      // By identity: a later policy may have taken the name.
+      // Compare by identity, because a later policy may have registered gauges with the same name.
       Set<Meter> own = Collections.newSetFromMap(new IdentityHashMap<>());
       own.addAll(gauges);
       registry.getMeters().stream().filter(own::contains).forEach(registry::remove);

@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Policies as text: a name and a value for each component of {@link PolicyConfig}. */
+/**
+ * Parses and formats a {@link PolicyConfig} as one {@code name=value} pair per record component.
+ */
 final class PolicyText {
 
   private PolicyText() {}
@@ -27,7 +29,7 @@ final class PolicyText {
       values.put(
           each.getName(),
           value == null
-              ? unnamed(each, values, defaults)
+              ? defaultValue(each, values, defaults)
               : read(each.getName(), each.getType(), value));
     }
     if (!given.isEmpty()) {
@@ -59,8 +61,10 @@ final class PolicyText {
     return given;
   }
 
-  /** The default of a setting, which may be that of another one before it. */
-  private static Object unnamed(
+  /**
+   * Returns the default of an omitted setting, which may be the value of an earlier setting.
+   */
+  private static Object defaultValue(
       RecordComponent component, Map<String, Object> before, PolicyConfig defaults) {
     return switch (component.getName()) {
       case "attemptTimeout" -> requireNonNull(before.get("timeout"));

@@ -18,7 +18,9 @@ final class QuotaDetector {
   /** Below the ratio that starts shedding, which short windows also reach by chance. */
   private static final double PERSISTENT_RATIO = 0.05;
 
-  /** After a wrong guess, the limit stays in place for this many periods. */
+  /**
+   * If lifting the limit increased the rejections, it is not tried again for this many periods.
+   */
   private static final int BACKOFF_PERIODS = 30;
 
   private LoadSample period = new LoadSample();
@@ -31,7 +33,9 @@ final class QuotaDetector {
   private int quiet;
   private double baseline;
 
-  /** Returns whether rejections currently say nothing about the load. */
+  /**
+   * Returns whether rejections are currently attributed to a quota rather than to overload.
+   */
   boolean isTolerating() {
     return baseline > 0;
   }
@@ -52,7 +56,7 @@ final class QuotaDetector {
     backoff = Math.max(0, backoff - 1);
     if (isTolerating()) {
       if (periods > 1) {
-        follow(ratioOf(previous));
+        updateBaseline(ratioOf(previous));
       }
       return false;
     }
@@ -64,7 +68,7 @@ final class QuotaDetector {
     return true;
   }
 
-  private void follow(double ratio) {
+  private void updateBaseline(double ratio) {
     double noise =
         3 * Math.sqrt(baseline * (1 - baseline) / Math.min(previous.calls(), 2 * CALLS_MIN));
     boolean hasRisen = ratio > baseline + noise + 2 * PERSISTENT_RATIO * (1 - baseline);

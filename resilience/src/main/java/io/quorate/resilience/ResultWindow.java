@@ -30,8 +30,10 @@ final class ResultWindow {
 
   private final long slowNanos;
 
-  /** The consecutive successes in the low 32 bits; above them, how often a run has ended. */
-  private final AtomicLong row = new AtomicLong();
+  /**
+   * The low 32 bits count consecutive successes. The high 32 bits count resets, so that a success that races with a failure cannot be added to the new streak.
+   */
+  private final AtomicLong streak = new AtomicLong();
 
   private final AtomicInteger unknownSinceSuccess = new AtomicInteger();
   private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -58,9 +60,7 @@ final class ResultWindow {
   }
 
   /**
-   * Returns the exception to record for an attempt, or null to record a success. A shared breaker
-   * applies its own predicates to the exception. It is spared only the errors that are known to be
-   * the caller's or overload, and only if it would record any exception at all.
+   * Returns the exception to record for an attempt, or null to record a success. A shared breaker receives the exception and applies its own predicates. If it is configured to record every exception, known caller errors and overload are recorded as successes instead.
    */
   @Nullable Throwable toRecord(
       Classification classification, @Nullable Object result, @Nullable Throwable failure) {
@@ -82,7 +82,7 @@ final class ResultWindow {
   }
 
   /**
-   * Returns whether an unknown exception is left out, and warns once if they may hide an outage.
+   * Returns whether unrecognized exceptions are left out of the window. Warns once if many occur without a success in between, because they may indicate an outage.
    */
   boolean skipsUnknown(Throwable failure) {
     if (size != SHARED
@@ -96,7 +96,9 @@ final class ResultWindow {
     return size != SHARED;
   }
 
-  /** An exception that no application can have listed. */
+  /**
+   * An exception that no application can have listed, used to detect a record-everything predicate.
+   */
   private static final class Unlisted extends Throwable {
     private static final long serialVersionUID = 1;
 
@@ -131,15 +133,15 @@ final class ResultWindow {
     if (unknownSinceSuccess.get() != 0) {
       unknownSinceSuccess.set(0);
     }
-    long before = row.get();
+    long before = streak.get();
     if (latencyNanos > slowNanos) {
       breaker.onSuccess(latencyNanos, NANOSECONDS);
-      endRow();
+      resetStreak();
     } else if (size == SHARED) {
       breaker.onSuccess(latencyNanos, NANOSECONDS);
     } else if ((int) before < size) {
       breaker.onSuccess(latencyNanos, NANOSECONDS);
-      row.compareAndSet(before, before + 1);
+      streak.compareAndSet(before, before + 1);
     }
   }
 
@@ -149,16 +151,16 @@ final class ResultWindow {
     } else {
       breaker.onError(latencyNanos, NANOSECONDS, Failures.unwrap(failure));
     }
-    endRow();
+    resetStreak();
   }
 
   /** Forgets all results. */
   void clear() {
     breaker.transitionToClosedState();
-    endRow();
+    resetStreak();
   }
 
-  private void endRow() {
-    row.updateAndGet(now -> ((now >>> 32) + 1) << 32);
+  private void resetStreak() {
+    streak.updateAndGet(now -> ((now >>> 32) + 1) << 32);
   }
 }

@@ -3,9 +3,13 @@ package io.quorate.resilience;
 import io.quorate.resilience.ConcurrencyLimit.Signal;
 import java.time.Duration;
 
-/** The decisions of a {@link ServerLimit}, apart from gRPC. Thread-safe. */
+/**
+ * The admission control of a {@link ServerLimit}, independent of gRPC. Thread-safe.
+ */
 final class ServerAdmission {
-  /** Assumed for a call without a deadline, and the most that is assumed for any. */
+  /**
+   * The timeout assumed for a call without a deadline, and the cap for all other calls.
+   */
   static final long TIMEOUT_MAX = Duration.ofSeconds(10).toNanos();
 
   private final ConcurrencyGate gate;

@@ -105,16 +105,18 @@ public final class ServerLimit {
     }
   }
 
-  /** A call that has arrived. */
+  /**
+   * Tracks one call and its permit, from its arrival until its stream closes.
+   */
   private final class Arrival extends ServerStreamTracer {
     private final Importance importance;
     private final long timeoutNanos;
     private final long begunNanos = ticker.nanos();
-    private final AtomicBoolean hasPlace = new AtomicBoolean();
-    private volatile int place = ConcurrencyGate.REFUSED;
+    private final AtomicBoolean holdsPermit = new AtomicBoolean();
+    private volatile int permit = ConcurrencyGate.REFUSED;
     private volatile boolean isStarted;
     private volatile @Nullable InterruptibleListener<?> work;
-    private volatile boolean isAnswered;
+    private volatile boolean hasResponded;
 
     Arrival(Importance importance, long timeoutNanos) {
       this.importance = importance;
@@ -122,7 +124,7 @@ public final class ServerLimit {
     }
 
     boolean isRefused() {
-      return place == ConcurrencyGate.REFUSED;
+      return permit == ConcurrencyGate.REFUSED;
     }
 
     /**
@@ -131,8 +133,8 @@ public final class ServerLimit {
      */
     @Override
     public Context filterContext(Context context) {
-      place = gate.tryEnter(importance, begunNanos);
-      hasPlace.set(place != ConcurrencyGate.REFUSED);
+      permit = gate.tryEnter(importance, begunNanos);
+      holdsPermit.set(permit != ConcurrencyGate.REFUSED);
       return context.withValues(ARRIVAL, this, CallContext.IMPORTANCE, importance);
     }
 
@@ -140,28 +142,28 @@ public final class ServerLimit {
     public void serverCallStarted(ServerCallInfo<?, ?> call) {
       isStarted = true;
       MethodDescriptor.MethodType type = call.getMethodDescriptor().getType();
-      if (type != MethodDescriptor.MethodType.UNARY && hasPlace.compareAndSet(true, false)) {
+      if (type != MethodDescriptor.MethodType.UNARY && holdsPermit.compareAndSet(true, false)) {
         gate.cancel(ticker.nanos());
       }
     }
 
     @Override
     public void streamClosed(Status status) {
-      InterruptibleListener<?> unwanted = work;
-      if (unwanted != null && !isAnswered && !status.isOk()) {
-        unwanted.stop();
+      InterruptibleListener<?> handler = work;
+      if (handler != null && !hasResponded && !status.isOk()) {
+        handler.stop();
       }
-      if (!hasPlace.compareAndSet(true, false)) {
+      if (!holdsPermit.compareAndSet(true, false)) {
         return;
       }
       long now = ticker.nanos();
       long latency = now - begunNanos;
       boolean isCancelled = status.getCode() == Status.Code.CANCELLED;
       if (status.getCode() == Status.Code.DEADLINE_EXCEEDED || (isCancelled && isLate(latency))) {
-        admission.timedOut(place, now, latency);
+        admission.timedOut(permit, now, latency);
       } else if (isStarted && !isCancelled) {
         long assumed = timeoutNanos == CallContext.NO_TIMEOUT ? TIMEOUT_MAX : timeoutNanos;
-        admission.responded(place, now, latency, Math.min(assumed, TIMEOUT_MAX));
+        admission.responded(permit, now, latency, Math.min(assumed, TIMEOUT_MAX));
       } else {
         gate.cancel(now); // The method is unknown, or the client no longer wants the response.
       }
@@ -191,24 +193,24 @@ public final class ServerLimit {
         return new InterruptibleListener<>(next.startCall(call, headers));
       }
       InterruptibleListener<Q> work =
-          new InterruptibleListener<>(next.startCall(new Answered<>(call, arrival), headers));
+          new InterruptibleListener<>(next.startCall(new CloseTrackingCall<>(call, arrival), headers));
       arrival.work = work;
       return work;
     }
   }
 
   /** Records that the server has responded, after which its thread must not be interrupted. */
-  private static final class Answered<Q, A> extends SimpleForwardingServerCall<Q, A> {
+  private static final class CloseTrackingCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Arrival arrival;
 
-    Answered(ServerCall<Q, A> call, Arrival arrival) {
+    CloseTrackingCall(ServerCall<Q, A> call, Arrival arrival) {
       super(call);
       this.arrival = arrival;
     }
 
     @Override
     public void close(Status status, Metadata trailers) {
-      arrival.isAnswered = true;
+      arrival.hasResponded = true;
       super.close(status, trailers);
     }
   }

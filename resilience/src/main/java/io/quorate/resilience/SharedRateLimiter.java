@@ -60,7 +60,9 @@ public final class SharedRateLimiter {
     long previousDemand;
     long windowNanos;
 
-    /** The rejections since the last pause in them. */
+    /**
+     * The number of recent rejections; reset after four leases without one.
+     */
     long rejections;
 
     long rejectedNanos;
@@ -71,12 +73,12 @@ public final class SharedRateLimiter {
     long fetchNanos;
 
     /** Until this time, requests arrive too fast to have a round trip each. */
-    long hurriedNanos;
+    long busyUntilNanos;
 
     void fetched(long sent, long received) {
       fetchNanos += received - sent;
       if (++fetches > 1 && fetchNanos > LEASE_NANOS / 2) {
-        hurriedNanos = received + PAUSE.toNanos();
+        busyUntilNanos = received + PAUSE.toNanos();
       }
     }
 
@@ -100,7 +102,7 @@ public final class SharedRateLimiter {
       backoffNanos = nowNanos;
       windowNanos = nowNanos;
       rejectedNanos = nowNanos;
-      hurriedNanos = nowNanos;
+      busyUntilNanos = nowNanos;
     }
   }
 
@@ -241,7 +243,7 @@ public final class SharedRateLimiter {
     int needed = cost - batch.permits;
     int size = Math.clamp(Math.max(batch.demand, batch.previousDemand) / 2, 1, batchMax);
     int wanted = Math.max(needed, size);
-    boolean isSaturated = batch.rejections > 4L * burst || now - batch.hurriedNanos < 0;
+    boolean isSaturated = batch.rejections > 4L * burst || now - batch.busyUntilNanos < 0;
     long refillNanos = Math.max(0, batch.fullNanos - now);
     OptionalLong response =
         redis.take(key, needed, wanted, isSaturated ? 0 : burst - burst / 4, refillNanos);

@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
 final class StoreErrors {
   private static final boolean HAS_SQL = ModuleLayer.boot().findModule("java.sql").isPresent();
 
-  /** Connection, resources, operator intervention, system, internal; read-only, lock timeout. */
+  /**
+   * The SQLSTATE prefixes of database failures, in order: connection, resources, operator intervention, system error, internal error, read-only transaction and lock timeout.
+   */
   private static final Pattern SQL_FAILURE = Pattern.compile("08|53|57|58|XX|25006|55P03");
 
   /**
-   * Unsupported feature, cardinality, data, constraint, authorization, syntax or access, raised.
+   * The SQLSTATE classes of caller errors, in order: unsupported feature, cardinality, data, constraint, authorization, syntax or access rule, and errors raised by PL/pgSQL.
    */
   private static final Pattern SQL_CALLER_ERROR = Pattern.compile("0A|21|22|23|28|42|P0");
 
@@ -25,7 +27,9 @@ final class StoreErrors {
           "Currently not connected|Connection (is )?(closed|disconnected)|Request queue size"
               + " exceeded|Could not get a resource");
 
-  /** Lock timeout and read-only, which have no state of their own. */
+  /**
+   * The error codes for a lock timeout and a read-only server, which have no specific SQLSTATE.
+   */
   private static final Set<Integer> MARIADB_FAILURES = Set.of(1205, 1290);
 
   private StoreErrors() {}

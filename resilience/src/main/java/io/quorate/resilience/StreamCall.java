@@ -43,25 +43,33 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
   /** Requested messages that have not arrived yet. */
   private final AtomicLong requested = new AtomicLong();
 
-  /** The attempt that is the last one in any case; null while there may be another. */
-  private volatile @Nullable Attempted last;
+  /**
+   * The attempt to which the call is committed; null while it can still be retried.
+   */
+  private volatile @Nullable StreamAttempt committed;
 
-  /** Guards what follows. */
+  /**
+   * Guards the remaining fields.
+   */
   private final ReentrantLock lock = new ReentrantLock();
 
-  private final List<Q> kept = new ArrayList<>();
-  private long keptBytes;
+  private final List<Q> replayBuffer = new ArrayList<>();
+  private long replayBytes;
   private boolean isHalfClosed;
   private boolean isCompressed = true;
 
-  /** Null before the first attempt, and between two. */
-  private @Nullable Attempted current;
+  /**
+   * Null before the first attempt and during a backoff.
+   */
+  private @Nullable StreamAttempt current;
 
   private final CallRetries retries;
   private int attempts;
   private @Nullable Status lastStatus;
 
-  /** Whether the listener hears of no further attempt. */
+  /**
+   * Whether the call was cancelled or has failed for good, so that no further attempt may start.
+   */
   private boolean isOver;
 
   private @Nullable Listener<A> listener;
@@ -94,10 +102,10 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
   }
 
   @Override
-  public void start(Listener<A> itsListener, Metadata itsHeaders) {
-    listener = itsListener;
-    headers = itsHeaders;
-    CallContext.write(importance, itsHeaders);
+  public void start(Listener<A> responseListener, Metadata requestHeaders) {
+    listener = responseListener;
+    headers = requestHeaders;
+    CallContext.write(importance, requestHeaders);
     attempt();
   }
 
@@ -108,7 +116,7 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
         return; // Cancelled in the meantime.
       }
       long now = policy.ticker().nanos();
-      Attempted next = new Attempted(admit(now), now);
+      StreamAttempt next = new StreamAttempt(admit(now), now);
       if (attempts++ == 0) {
         settings.budget().called();
       }
@@ -116,9 +124,10 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
       next.begin();
     } catch (CallRefusedException refused) {
       isOver = true;
-      // Once the call has been sent, its caller gets the outcome of that.
+      // If an earlier attempt was sent, report its status: a rejection means that nothing was
+      // sent.
       Status status = lastStatus == null ? Failures.toStatus(refused) : lastStatus;
-      executor.execute(() -> tell(status, GivenUpException.trailers()));
+      executor.execute(() -> closeListener(status, GivenUpException.trailers()));
     } finally {
       lock.unlock();
     }
@@ -138,16 +147,16 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
     return entered;
   }
 
-  private void tell(Status status, Metadata trailers) {
+  private void closeListener(Status status, Metadata trailers) {
     requireNonNull(listener).onClose(status, trailers);
   }
 
   @Override
   public void sendMessage(Q message) {
-    Attempted only = last;
-    if (only != null) {
-      only.active();
-      only.call.sendMessage(message);
+    StreamAttempt target = committed;
+    if (target != null) {
+      target.resetIdleTimeout();
+      target.call.sendMessage(message);
       return;
     }
     lock.lock();
@@ -155,14 +164,14 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
       if (isOver) {
         return;
       }
-      kept.add(message);
-      keptBytes += bytes(message);
-      Attempted now = current;
+      replayBuffer.add(message);
+      replayBytes += bytes(message);
+      StreamAttempt now = current;
       if (now != null) {
-        now.active();
+        now.resetIdleTimeout();
         now.call.sendMessage(message);
       }
-      if (keptBytes > settings.config().streamBuffer()) {
+      if (replayBytes > settings.config().streamBuffer()) {
         if (now == null) {
           end(
               Status.UNAVAILABLE.withDescription(
@@ -179,18 +188,20 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
 
   private long bytes(Q message) {
     try (InputStream stream = method.streamRequest(message)) {
-      return Math.max(1, stream.available()); // Empty ones need memory too.
+      return Math.max(1, stream.available()); // Empty messages need memory too.
     } catch (IOException e) {
-      return Integer.MAX_VALUE; // Then it is not kept.
+      return Integer.MAX_VALUE; // Exceeds any buffer limit, which disables retries.
     }
   }
 
-  /** There is no attempt after this one. */
-  private void commit(Attempted only) {
+  /**
+   * Commits the call to an attempt, which rules out retries and frees the replay buffer.
+   */
+  private void commit(StreamAttempt target) {
     lock.lock();
     try {
-      last = only;
-      kept.clear();
+      committed = target;
+      replayBuffer.clear();
     } finally {
       lock.unlock();
     }
@@ -199,8 +210,8 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
   /** Ends the call while there is no attempt. */
   private void end(Status status) {
     isOver = true;
-    kept.clear();
-    executor.execute(() -> tell(status, new Metadata()));
+    replayBuffer.clear();
+    executor.execute(() -> closeListener(status, new Metadata()));
   }
 
   @Override
@@ -218,11 +229,11 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
 
   @Override
   public void request(int messages) {
-    Attempted only = last;
-    if (only != null) {
+    StreamAttempt target = committed;
+    if (target != null) {
       requested.addAndGet(messages);
-      only.active();
-      only.call.request(messages);
+      target.resetIdleTimeout();
+      target.call.request(messages);
       return;
     }
     lock.lock();
@@ -284,17 +295,21 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
     }
   }
 
-  /** One attempt. Cancelling its context ends it, whatever its sender does at that moment. */
-  private final class Attempted extends CallWatch.Watched {
+  /**
+   * One attempt. It is aborted by cancelling its context, which is safe from any thread.
+   */
+  private final class StreamAttempt extends CallWatch.Watched {
     private final CancellableContext context = caller.grpc().withCancellation();
     private final ClientCall<Q, A> call;
     private final long entered;
     private final long begunNanos;
 
-    /** Whether the breaker knows what became of it. On the listener's thread. */
+    /**
+     * Whether the outcome has been reported to the breaker. Confined to listener callbacks.
+     */
     private boolean isCounted;
 
-    Attempted(long entered, long now) {
+    StreamAttempt(long entered, long now) {
       this.entered = entered;
       begunNanos = now;
       dueNanos = now + idleNanos;
@@ -312,13 +327,13 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
       own.merge(requireNonNull(headers));
       Context previous = context.attach();
       try {
-        call.start(new Heard(this), own);
+        call.start(new AttemptListener(this), own);
         call.setMessageCompression(isCompressed);
         int messages = (int) Math.min(Integer.MAX_VALUE, requested.get());
         if (messages > 0) {
           call.request(messages);
         }
-        kept.forEach(call::sendMessage);
+        replayBuffer.forEach(call::sendMessage);
         if (isHalfClosed) {
           call.halfClose();
         }
@@ -327,7 +342,7 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
       }
     }
 
-    void active() {
+    void resetIdleTimeout() {
       dueNanos = policy.ticker().nanos() + idleNanos;
     }
 
@@ -371,29 +386,29 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
               ? Classification.success()
               : rules.ofException(failure, settings.retryOn());
       count(found, failure);
-      if (failure == null || !isRepeated(found, failure)) {
-        tell(status, trailers);
+      if (failure == null || !tryScheduleRetry(found, failure)) {
+        closeListener(status, trailers);
       }
     }
 
     /** Schedules a retry, if one is allowed. */
-    private boolean isRepeated(Classification found, Throwable failure) {
+    private boolean tryScheduleRetry(Classification found, Throwable failure) {
       lock.lock();
       try {
-        current = last;
+        current = committed;
         lastStatus = Status.fromThrowable(failure);
-        if (isOver || last != null) {
+        if (isOver || committed != null) {
           return false;
         }
-        long pause = retries.backoff(attempts, found, null, failure, policy.ticker().nanos());
-        if (pause == CallRetries.NONE) {
+        long backoff = retries.backoff(attempts, found, null, failure, policy.ticker().nanos());
+        if (backoff == CallRetries.NONE) {
           isOver = true;
           return false;
         }
         policy
             .timers()
             .after(
-                Duration.ofNanos(pause),
+                Duration.ofNanos(backoff),
                 () -> policy.executor().execute(() -> caller.run(StreamCall.this::attempt)));
         return true;
       } finally {
@@ -402,11 +417,13 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
     }
   }
 
-  /** What the caller's listener hears of an attempt. */
-  private final class Heard extends Listener<A> {
-    private final Attempted attempt;
+  /**
+   * Forwards an attempt's events to the caller's listener, and commits on the response headers.
+   */
+  private final class AttemptListener extends Listener<A> {
+    private final StreamAttempt attempt;
 
-    Heard(Attempted attempt) {
+    AttemptListener(StreamAttempt attempt) {
       this.attempt = attempt;
     }
 
@@ -414,14 +431,14 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
     public void onHeaders(Metadata received) {
       attempt.count(Classification.success(), null);
       commit(attempt);
-      attempt.active();
+      attempt.resetIdleTimeout();
       requireNonNull(listener).onHeaders(received);
     }
 
     @Override
     public void onMessage(A message) {
       requested.decrementAndGet();
-      attempt.active();
+      attempt.resetIdleTimeout();
       requireNonNull(listener).onMessage(message);
     }
 

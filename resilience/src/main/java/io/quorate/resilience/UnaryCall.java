@@ -58,10 +58,10 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
   }
 
   @Override
-  public void start(Listener<A> itsListener, Metadata itsHeaders) {
-    listener = itsListener;
-    headers = itsHeaders;
-    CallContext.write(policy.importanceNow(), itsHeaders);
+  public void start(Listener<A> responseListener, Metadata requestHeaders) {
+    listener = responseListener;
+    headers = requestHeaders;
+    CallContext.write(policy.importanceNow(), requestHeaders);
   }
 
   @Override
@@ -91,10 +91,10 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
             });
   }
 
-  private Attempted attempt() {
+  private UnaryAttempt attempt() {
     Metadata own = new Metadata();
     own.merge(requireNonNull(headers, "headers"));
-    return new Attempted(calls.get()).begin(own, requireNonNull(request, "request"));
+    return new UnaryAttempt(calls.get()).begin(own, requireNonNull(request, "request"));
   }
 
   @SuppressWarnings("ReferenceEquality") // Equal messages may belong to different attempts.
@@ -138,14 +138,14 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
   }
 
   /** One attempt; cancelling it cancels its call. */
-  private final class Attempted extends CompletableFuture<A> {
+  private final class UnaryAttempt extends CompletableFuture<A> {
     private final ClientCall<Q, A> call;
 
-    Attempted(ClientCall<Q, A> call) {
+    UnaryAttempt(ClientCall<Q, A> call) {
       this.call = call;
     }
 
-    Attempted begin(Metadata own, Q message) {
+    UnaryAttempt begin(Metadata own, Q message) {
       call.start(
           new Listener<A>() {
             private @Nullable Metadata received;

@@ -31,7 +31,9 @@ class AdaptiveLimitTest {
     return new SimulatedService(world, gate, WORKERS, WORK, timeout);
   }
 
-  /** How much of its capacity the service uses for calls that succeed. */
+  /**
+   * Returns the rate of successful calls as a fraction of the service's capacity.
+   */
   private static double goodput(SimWorld world, SimulatedService service, Duration during) {
     service.reset();
     world.advance(during);
@@ -59,7 +61,9 @@ class AdaptiveLimitTest {
     assertThat(goodput(world, service, Duration.ofSeconds(10))).isGreaterThan(0.8 * 0.95);
   }
 
-  /** A limit must not grow because calls that time out are not counted. */
+  /**
+   * Timeouts must be sampled, or the limit could grow while the service is overloaded.
+   */
   @Test
   void the_limit_shrinks_while_calls_time_out() {
     SimWorld world = new SimWorld(1);
@@ -76,7 +80,9 @@ class AdaptiveLimitTest {
     assertThat(limit.current()).isEqualTo(4);
   }
 
-  /** Without calls in the way of others, latency says nothing about the limit. */
+  /**
+   * With only one call in flight, changes in latency cannot be caused by queueing.
+   */
   @Test
   void without_evidence_of_overload_the_limit_stays_at_its_maximum() {
     SimWorld world = new SimWorld(1);
@@ -100,10 +106,12 @@ class AdaptiveLimitTest {
     assertThat(goodput(world, service, Duration.ofSeconds(60))).isGreaterThan(0.9);
   }
 
-  /** Most calls time out at first, so that nothing is known about how fast the service is now. */
+  /**
+   * Most calls time out at first, so the new latency cannot be measured until load is shed.
+   */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void a_service_whose_calls_begin_to_time_out_is_measured_anew(long seed) {
+  void goodput_recovers_after_a_slowdown_that_causes_timeouts(long seed) {
     SimWorld world = new SimWorld(seed);
     SimulatedService service = service(world, WORK.multipliedBy(20));
     service.call(service.capacity() * 0.8, 0);
@@ -116,9 +124,11 @@ class AdaptiveLimitTest {
     assertThat(goodput(world, service, Duration.ofSeconds(10))).isGreaterThan(0.8 * 0.9);
   }
 
-  /** One call in seven takes longer than its caller waits, however few are in flight. */
+  /**
+   * One call in seven exceeds its timeout regardless of the concurrency.
+   */
   @Test
-  void a_limit_does_not_shrink_without_end_because_some_calls_always_time_out() {
+  void tail_latency_timeouts_do_not_collapse_the_limit() {
     SimWorld world = new SimWorld(3);
     SimulatedService service = service(world, WORK.multipliedBy(2));
     service.call(service.capacity() * 1.5, 0);

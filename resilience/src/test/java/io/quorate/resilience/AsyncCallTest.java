@@ -12,7 +12,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Calls whose result comes later, in virtual time. */
+/**
+ * Retries, timeouts, hedging and cancellation of asynchronous calls, in virtual time.
+ */
 class AsyncCallTest {
   private final SimWorld world = new SimWorld(1);
   private final CallWatch watch = CallWatch.ordered(world.ticker(), world.timers());
@@ -32,7 +34,9 @@ class AsyncCallTest {
     return policy.callAsync(task, CallTraits.DEFAULT.asIdempotent(), Importance.NORMAL, null);
   }
 
-  /** An attempt that the test ends. */
+  /**
+   * Starts an attempt that the test completes explicitly.
+   */
   private CompletableFuture<String> attempt() {
     CompletableFuture<String> next = new CompletableFuture<>();
     attempts.add(next);
@@ -46,7 +50,7 @@ class AsyncCallTest {
   }
 
   @Test
-  void a_call_that_fails_is_made_again_after_a_pause() {
+  void a_failed_call_is_retried_after_a_backoff() {
     PolicyRuntime policy = policy("stock", "pauseFirst=100ms");
     CompletableFuture<String> result = call(policy, this::attempt);
     attempts.getFirst().completeExceptionally(new IOException("reset"));
@@ -58,7 +62,7 @@ class AsyncCallTest {
   }
 
   @Test
-  void a_call_without_an_answer_ends_when_its_time_is_up() {
+  void a_call_without_a_response_times_out() {
     PolicyRuntime policy = policy("stock", "timeout=1s, attemptTimeout=400ms, attempts=2");
     CompletableFuture<String> result = call(policy, this::attempt);
     world.advance(Duration.ofSeconds(1));
@@ -72,9 +76,8 @@ class AsyncCallTest {
     assertThat(policy.status()).contains("; 0 calls in flight");
   }
 
-  /** Whichever way a call ends, its permits come back. */
   @Test
-  void a_call_that_is_cancelled_or_does_not_start_leaves_nothing_behind() {
+  void a_call_that_is_cancelled_or_fails_to_start_releases_its_permit() {
     PolicyRuntime policy = policy("stock", "limitMin=1, limitMax=1");
     CompletableFuture<String> cancelled = call(policy, this::attempt);
     cancelled.cancel(true);
@@ -94,7 +97,7 @@ class AsyncCallTest {
   }
 
   @Test
-  void an_attempt_whose_call_ends_while_it_starts_is_cancelled() {
+  void an_attempt_that_times_out_while_starting_is_cancelled() {
     PolicyRuntime policy = policy("stock", "timeout=1s, attempts=1");
     CompletableFuture<String> result =
         call(
@@ -110,7 +113,7 @@ class AsyncCallTest {
   }
 
   @Test
-  void a_call_that_takes_longer_than_most_is_made_twice_and_the_loser_is_cancelled() {
+  void a_slow_call_is_hedged_and_the_losing_attempt_is_cancelled() {
     PolicyRuntime policy = policy("stock", "hedges=1, retriesPerSecond=0");
     for (int i = 0; i < 200; i++) {
       call(policy, () -> after(Duration.ofMillis(10), "quick"));
@@ -128,9 +131,11 @@ class AsyncCallTest {
     assertThat(policy.status()).contains("; 0 calls in flight").endsWith("9.0 retries saved");
   }
 
-  /** Three layers that each make three attempts would make 27 calls of one. */
+  /**
+   * Otherwise three layers with three attempts each would turn one call into 27.
+   */
   @Test
-  void only_the_layer_next_to_the_failure_tries_again() {
+  void only_the_innermost_of_nested_policies_retries() {
     PolicyRuntime inner = policy("inner", "windowMin=100, failureRate=1, retriesPerSecond=0");
     PolicyRuntime middle = policy("middle", "windowMin=100, failureRate=1, retriesPerSecond=0");
     PolicyRuntime outer = policy("outer", "windowMin=100, failureRate=1, retriesPerSecond=0");

@@ -20,15 +20,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a circuit breaker opens, and how it closes again; in virtual time. */
+/**
+ * The state transitions of the circuit breaker, in virtual time.
+ */
 class BreakerTest {
   private static final Duration OPEN = Duration.ofSeconds(1);
   private static final Duration LEASE = Duration.ofSeconds(2);
   private static final long FAST = Duration.ofMillis(1).toNanos();
   private static final Exception FAILURE = new IllegalStateException("down");
 
-  /** What resilience4j takes the time from. */
-  private static final class MachineClock extends Clock {
+  /**
+   * An adjustable wall clock for resilience4j.
+   */
+  private static final class WallClock extends Clock {
     private Instant now = Instant.EPOCH;
 
     @Override
@@ -48,7 +52,7 @@ class BreakerTest {
   }
 
   private final SimWorld world = new SimWorld(1);
-  private final MachineClock machineClock = new MachineClock();
+  private final WallClock wallClock = new WallClock();
   private final CircuitBreaker window = window();
   private final Breaker breaker = breaker(1);
 
@@ -59,7 +63,7 @@ class BreakerTest {
             .slidingWindow(10, 10, CircuitBreakerConfig.SlidingWindowType.COUNT_BASED)
             .slowCallDurationThreshold(Duration.ofMillis(100))
             .slowCallRateThreshold(50)
-            .clock(machineClock)
+            .clock(wallClock)
             .build());
   }
 
@@ -93,7 +97,7 @@ class BreakerTest {
   }
 
   @Test
-  void it_opens_tries_and_closes() {
+  void failures_open_the_breaker_and_successful_probes_close_it() {
     open();
     world.advance(OPEN);
     long first = enter();
@@ -108,7 +112,7 @@ class BreakerTest {
   }
 
   @Test
-  void a_call_that_fails_opens_it_again_for_longer() {
+  void a_failed_probe_reopens_the_breaker_with_a_longer_backoff() {
     open();
     world.advance(OPEN);
     fail(enter());
@@ -120,7 +124,7 @@ class BreakerTest {
   }
 
   @Test
-  void slow_calls_open_it_too() {
+  void slow_calls_open_the_breaker() {
     for (int i = 0; i < 10; i++) {
       breaker.ended(enter(), world.nanos(), Duration.ofSeconds(1).toNanos(), null);
     }
@@ -129,7 +133,7 @@ class BreakerTest {
 
   /** Resilience4j would stay half-open for ever. */
   @Test
-  void calls_that_never_end_do_not_keep_it_half_open() {
+  void hung_probes_are_replaced_after_their_lease() {
     open();
     world.advance(OPEN);
     enter();
@@ -143,13 +147,13 @@ class BreakerTest {
   }
 
   @Test
-  void a_call_that_comes_while_it_closes_finds_it_closed() {
+  void a_call_during_the_transition_to_closed_does_not_reopen_the_breaker() {
     open();
     world.advance(OPEN);
     long first = enter();
     long last = enter();
     succeed(first);
-    // Calls may try again now, unless the last result comes before them.
+    // The lease has expired, so a new call could start another round of probes.
     world.advance(LEASE);
     window.getEventPublisher().onStateTransition(closes -> fail(enter()));
 
@@ -159,7 +163,7 @@ class BreakerTest {
   }
 
   @Test
-  void a_call_that_was_not_made_leaves_its_place_to_another() {
+  void a_cancelled_probe_releases_its_permit() {
     open();
     world.advance(OPEN);
     breaker.cancel(enter());
@@ -171,9 +175,9 @@ class BreakerTest {
 
   @ParameterizedTest(name = "{0} h")
   @ValueSource(longs = {-1, 1})
-  void a_change_of_the_machines_clock_has_no_effect(long hours) {
+  void wall_clock_jumps_do_not_affect_the_backoff(long hours) {
     open();
-    machineClock.now = machineClock.now.plus(Duration.ofHours(hours));
+    wallClock.now = wallClock.now.plus(Duration.ofHours(hours));
     world.advance(OPEN.dividedBy(2).minusMillis(1));
     assertThat(enter()).isEqualTo(Breaker.REFUSED);
 
@@ -184,7 +188,7 @@ class BreakerTest {
   }
 
   @Test
-  void results_of_calls_from_before_are_ignored() {
+  void results_from_an_earlier_state_are_ignored() {
     long early = enter();
     open();
     world.advance(OPEN);
@@ -200,7 +204,7 @@ class BreakerTest {
   }
 
   @Test
-  void breakers_that_open_together_do_not_try_together() {
+  void jitter_spreads_the_probes_of_breakers_that_open_together() {
     Set<Long> times = new HashSet<>();
     for (int i = 0; i < 10; i++) {
       fail(enter());
@@ -217,7 +221,7 @@ class BreakerTest {
   }
 
   @Test
-  void it_follows_what_others_do_with_the_window() {
+  void the_breaker_follows_transitions_made_through_resilience4j() {
     window.transitionToOpenState();
     assertThat(enter()).isEqualTo(Breaker.REFUSED);
     window.transitionToClosedState();
@@ -226,18 +230,18 @@ class BreakerTest {
     world.advance(OPEN.multipliedBy(100));
     assertThat(enter()).isEqualTo(Breaker.REFUSED);
     window.transitionToDisabledState();
-    open10Times();
+    failTenTimes();
     assertThat(enter()).isNotEqualTo(Breaker.REFUSED);
   }
 
-  private void open10Times() {
+  private void failTenTimes() {
     for (int i = 0; i < 10; i++) {
       fail(enter());
     }
   }
 
   @Test
-  void it_says_why_it_is_open() {
+  void the_description_reports_the_state_and_its_reason() {
     assertThat(breaker.describe(world.nanos())).isEqualTo("closed");
     open();
     assertThat(breaker.describe(world.nanos()))
@@ -249,10 +253,9 @@ class BreakerTest {
         .isEqualTo("half-open: 2 more calls have to succeed");
   }
 
-  /** Successes that a window does not get change nothing about what it says. */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3})
-  void window_is_as_if_every_call_was_written(long seed) {
+  void skipping_redundant_successes_does_not_change_the_window_metrics(long seed) {
     SeededRandom random = new SeededRandom(seed);
     CircuitBreaker all = window();
     ResultWindow results = ResultWindow.own(window());
@@ -278,7 +281,7 @@ class BreakerTest {
   }
 
   @Test
-  void window_that_others_see_gets_every_success() {
+  void a_shared_window_records_every_success() {
     AtomicInteger seen = new AtomicInteger();
     window.getEventPublisher().onSuccess(event -> seen.incrementAndGet());
     ResultWindow results = ResultWindow.shared(window);

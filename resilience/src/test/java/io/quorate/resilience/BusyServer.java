@@ -31,29 +31,34 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
- * A real server with few threads, and its callers, in virtual time: the clock goes on only when
- * every call has come to where it waits. So the speed of this machine decides nothing. For each
- * call that has ended come some new ones: the load is a multiple of what the server can do.
+ * A real gRPC server with a small thread pool, and a load generator, in virtual time. The clock advances only when every call is blocked, so results do not depend on the machine's speed. Each completed call starts a fixed number of new ones, which sets the load relative to the capacity.
  */
 final class BusyServer implements AutoCloseable {
   private static final MethodDescriptor<String, String> FIND = TextMethod.unary("Stock/Find", true);
 
-  /** One call in so many is critical. */
+  /**
+   * Every n-th call is critical.
+   */
   private static final int CRITICAL = 10;
 
   private static final int CALLERS = 50;
 
-  /** For how long a caller waits. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(1);
 
-  /** What became of some calls. */
+  /**
+   * The number of calls that reached a handler, that succeeded, and that were critical and succeeded.
+   */
   record Result(int handled, int succeeded, int criticalSucceeded) {}
 
-  /** A call that has a thread of the server. */
+  /**
+   * A call that occupies a server thread.
+   */
   private record Work(String call, long begunNanos, CountDownLatch end) {}
 
-  /** A call that its caller waits for. */
-  private record Waiting(long begunNanos, boolean isCritical, ListenableFuture<String> answer) {}
+  /**
+   * An admitted call whose client awaits the response.
+   */
+  private record Waiting(long begunNanos, boolean isCritical, ListenableFuture<String> response) {}
 
   private final int threads;
   private final ExecutorService workers;
@@ -76,7 +81,7 @@ final class BusyServer implements AutoCloseable {
     workers = Executors.newFixedThreadPool(threads);
     AtomicReference<ServerLimit> protection = new AtomicReference<>();
     server =
-        TestServer.answering(
+        TestServer.unary(
             FIND,
             this::work,
             builder -> {
@@ -100,17 +105,16 @@ final class BusyServer implements AutoCloseable {
     try {
       work.end.await();
     } finally {
-      working.remove(work); // Ends early when nobody waits for the answer any more.
+      working.remove(work); // Also reached when a cancellation interrupts the handler.
       changes.release();
     }
     return call;
   }
 
   /**
-   * Makes calls and waits for all.
-   *
-   * @param load how many come for each one that has ended
-   * @param work how long the server needs for one
+   * Makes calls and waits for all of them.
+   * @param load the number of new calls for each completed one
+   * @param work the service time of one call
    */
   Result call(int calls, int load, Duration work) throws Exception {
     handled.set(0);
@@ -119,22 +123,22 @@ final class BusyServer implements AutoCloseable {
     int criticalSucceeded = 0;
     begin(CALLERS);
     while (!waiting.isEmpty()) {
-      await(this::isAtWork);
+      await(this::isQuiescent);
       Work next = working.element();
       Map.Entry<String, Waiting> oldest = waiting.entrySet().iterator().next();
       long workEnd = next.begunNanos + work.toNanos();
-      long patienceEnd = oldest.getValue().begunNanos + PATIENCE.toNanos();
-      now = Math.max(now, Math.min(workEnd, patienceEnd));
+      long deadline = oldest.getValue().begunNanos + CLIENT_TIMEOUT.toNanos();
+      now = Math.max(now, Math.min(workEnd, deadline));
       int others = limit.inFlight() - 1;
-      if (patienceEnd < workEnd) {
-        oldest.getValue().answer.cancel(true);
+      if (deadline < workEnd) {
+        oldest.getValue().response.cancel(true);
         waiting.remove(oldest.getKey());
       } else {
         next.end.countDown();
-        Waiting answered = requireNonNull(waiting.remove(next.call));
-        answered.answer.get();
+        Waiting completed = requireNonNull(waiting.remove(next.call));
+        completed.response.get();
         succeeded++;
-        criticalSucceeded += answered.isCritical ? 1 : 0;
+        criticalSucceeded += completed.isCritical ? 1 : 0;
       }
       await(() -> limit.inFlight() == others);
       begin(load);
@@ -149,26 +153,30 @@ final class BusyServer implements AutoCloseable {
     return new Result(handled.get(), succeeded, criticalSucceeded);
   }
 
-  /** Calls, one after the other: each has a place or was refused before the next one comes. */
+  /**
+   * Starts calls sequentially, waiting until each has been admitted or rejected.
+   */
   private void begin(int calls) throws InterruptedException {
     for (int i = 0; i < calls && left > 0; i++) {
       String call = Integer.toString(left--);
       boolean isCritical = left % CRITICAL == 0;
       int others = limit.inFlight();
-      ListenableFuture<String> answer =
+      ListenableFuture<String> response =
           ClientCalls.futureUnaryCall(
               (isCritical ? critical : channel).newCall(FIND, CallOptions.DEFAULT), call);
       int number = ++sent;
       await(() -> arrived.get() == number);
       if (limit.inFlight() > others) {
-        waiting.put(call, new Waiting(now, isCritical, answer));
+        waiting.put(call, new Waiting(now, isCritical, response));
       } else {
-        refused.add(answer);
+        refused.add(response);
       }
     }
   }
 
-  /** Tells of calls after the limit has seen them: whether they have a place is decided then. */
+  /**
+   * Counts arrivals. It runs after the limit's tracer, so admission has been decided by then.
+   */
   private final class Arrivals extends ServerStreamTracer.Factory {
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
@@ -194,8 +202,10 @@ final class BusyServer implements AutoCloseable {
     }
   }
 
-  /** Whether all calls that can have a thread have one, and no others. */
-  private boolean isAtWork() {
+  /**
+   * Returns whether as many handlers run as possible, and none belongs to a finished call.
+   */
+  private boolean isQuiescent() {
     return working.size() == Math.min(threads, limit.inFlight())
         && working.stream().allMatch(each -> waiting.containsKey(each.call));
   }

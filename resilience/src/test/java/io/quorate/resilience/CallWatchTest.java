@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Calls that take too long are noticed; in virtual time. */
+/**
+ * Timeout detection by the shared timer, in virtual time.
+ */
 class CallWatchTest {
   private final SimWorld world = new SimWorld(1);
   private final CallWatch watch = new CallWatch(world.ticker(), world.timers());
@@ -29,7 +31,7 @@ class CallWatchTest {
   }
 
   @Test
-  void a_call_is_noticed_once_its_time_has_come() {
+  void a_call_expires_within_one_period_of_its_deadline() {
     Call call = new Call(Duration.ofMillis(42));
     world.advance(Duration.ofMillis(41));
     assertThat(call.times).isEmpty();
@@ -39,7 +41,7 @@ class CallWatchTest {
   }
 
   @Test
-  void a_call_that_has_ended_is_not() {
+  void a_completed_call_does_not_expire() {
     Call call = new Call(Duration.ofMillis(42));
     watch.end(call);
     world.advance(Duration.ofSeconds(1));
@@ -48,7 +50,7 @@ class CallWatchTest {
   }
 
   @Test
-  void more_calls_than_the_table_has_places_are_noticed_too() {
+  void calls_that_overflow_the_table_also_expire() {
     List<Call> calls = new ArrayList<>();
     for (int i = 0; i < 3_000; i++) {
       calls.add(new Call(Duration.ofMillis(42)));
@@ -61,7 +63,7 @@ class CallWatchTest {
   }
 
   @Test
-  void the_timer_rests_without_calls_and_begins_again() {
+  void the_timer_stops_when_idle_and_restarts_for_a_new_call() {
     watch.end(new Call(Duration.ofMillis(42)));
     world.runUntilIdle(1_000);
 

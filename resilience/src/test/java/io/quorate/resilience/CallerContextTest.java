@@ -47,7 +47,7 @@ class CallerContextTest {
   }
 
   @Test
-  void hedged_attempts() throws Exception {
+  void hedged_attempts_run_in_the_callers_context() throws Exception {
     Policy policy = policy("hedges=1");
     policy.call(() -> "sets the usual latency");
     CountDownLatch both = new CountDownLatch(2);
@@ -66,7 +66,7 @@ class CallerContextTest {
   }
 
   @Test
-  void asynchronous_retries_and_the_fallback() throws Exception {
+  void asynchronous_retries_and_the_fallback_run_in_the_callers_context() throws Exception {
     CompletableFuture<String> result =
         inContext(
             () ->

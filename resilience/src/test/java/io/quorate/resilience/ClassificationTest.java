@@ -167,7 +167,7 @@ class ClassificationTest {
   }
 
   @Test
-  void a_classifier_that_throws_costs_neither_the_result_nor_a_permit() {
+  void a_throwing_classifier_neither_loses_the_result_nor_leaks_a_permit() {
     Policy policy =
         policy("")
             .classify(

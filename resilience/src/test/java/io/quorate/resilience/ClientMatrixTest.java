@@ -178,11 +178,11 @@ class ClientMatrixTest {
 
   private @Nullable Object call(Client client, Fault fault) throws Exception {
     int millis = fault == Fault.TIMEOUT ? 1_000 : 60_000;
-    boolean isOurs = fault == Fault.CLIENT_ERROR;
+    boolean isClientError = fault == Fault.CLIENT_ERROR;
     switch (client) {
       case JEDIS -> {
         try (Jedis node = new Jedis(HOST, port(fault, redis.port()), millis)) {
-          return isOurs ? node.llen("text") : node.set("a", "b");
+          return isClientError ? node.llen("text") : node.set("a", "b");
         }
       }
       case LETTUCE -> {
@@ -193,7 +193,7 @@ class ClientMatrixTest {
                     .withPort(port(fault, redis.port()))
                     .withTimeout(Duration.ofMillis(millis))
                     .build())) {
-          return isOurs ? node.sync().llen("text") : node.sync().set("a", "b");
+          return isClientError ? node.sync().llen("text") : node.sync().set("a", "b");
         }
       }
       case JDBC -> {
@@ -202,7 +202,7 @@ class ClientMatrixTest {
                 .formatted(HOST, port(fault, Postgres.shared().port()), millis / 1_000);
         try (var connection = DriverManager.getConnection(url);
             var statement = connection.createStatement()) {
-          return statement.execute(isOurs ? "select 1 / 0" : "begin read only; create table t ()");
+          return statement.execute(isClientError ? "select 1 / 0" : "begin read only; create table t ()");
         }
       }
       case GRPC -> {
@@ -215,7 +215,7 @@ class ClientMatrixTest {
               channel,
               METHOD,
               CallOptions.DEFAULT.withDeadlineAfter(millis, TimeUnit.MILLISECONDS),
-              isOurs ? "INVALID_ARGUMENT" : "INTERNAL");
+              isClientError ? "INVALID_ARGUMENT" : "INTERNAL");
         } finally {
           channel.shutdownNow();
         }
@@ -225,7 +225,7 @@ class ClientMatrixTest {
             client,
             URI.create(
                 "http://%s:%d/%d"
-                    .formatted(HOST, port(fault, http.getAddress().getPort()), isOurs ? 400 : 500)),
+                    .formatted(HOST, port(fault, http.getAddress().getPort()), isClientError ? 400 : 500)),
             Duration.ofMillis(millis));
       }
     }

@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who is admitted when there is not room for all. */
+/**
+ * Admission by priority when permits are scarce.
+ */
 class ConcurrencyGateTest {
   private static final long NOW = 0;
 
@@ -26,14 +28,14 @@ class ConcurrencyGateTest {
   }
 
   @Test
-  void calls_of_one_importance_get_the_whole_limit() {
+  void calls_of_a_single_priority_can_use_the_whole_limit() {
     for (Importance each : Importance.values()) {
       assertThat(admitted(gate(20), each)).isEqualTo(20);
     }
   }
 
   @Test
-  void room_is_kept_for_calls_of_more_importance_while_there_are_any() {
+  void permits_are_reserved_after_a_call_of_higher_priority() {
     ConcurrencyGate gate = gate(20);
     assertThat(gate.tryEnter(Importance.CRITICAL, NOW)).isEqualTo(1);
 
@@ -44,7 +46,7 @@ class ConcurrencyGateTest {
   }
 
   @Test
-  void a_call_that_ended_or_was_not_made_leaves_its_place() {
+  void a_completed_or_cancelled_call_releases_its_permit() {
     ConcurrencyGate gate = gate(1);
     int entered = gate.tryEnter(Importance.NORMAL, NOW);
     assertThat(gate.tryEnter(Importance.NORMAL, NOW)).isEqualTo(ConcurrencyGate.REFUSED);

@@ -62,7 +62,7 @@ class DeadlineAttributionTest {
   }
 
   @Test
-  void the_fast_responses_that_impatient_callers_see_do_not_set_the_standard() {
+  void fast_responses_under_short_deadlines_do_not_bias_the_expected_latency() {
     for (int round = 0; round < 20; round++) {
       call(1, after(round % 3 == 0 ? 5 : 500), null);
       call(3, after(5), Duration.ofMillis(50));
@@ -83,7 +83,7 @@ class DeadlineAttributionTest {
 
   @ParameterizedTest(name = "{0} earlier calls")
   @ValueSource(ints = {0, 20})
-  void a_hang_of_concurrent_calls_opens_it_after_one_deadline(int earlier) {
+  void a_hang_of_concurrent_calls_opens_the_breaker_after_one_deadline(int earlier) {
     call(earlier, after(20), SECOND);
     for (int i = 0; i < 40; i++) {
       var unused = guard.call(CompletableFuture::new, Importance.NORMAL, SECOND);

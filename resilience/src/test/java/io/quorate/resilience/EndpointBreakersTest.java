@@ -30,23 +30,29 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A breaker for each server, with real connections. */
+/**
+ * Per-endpoint circuit breakers in the gRPC load balancer, with real connections.
+ */
 @Timeout(300)
 class EndpointBreakersTest {
   private static final MethodDescriptor<String, String> FIND = TextMethod.unary("Stock/Find", true);
   private static final MethodDescriptor<String, String> LIST =
       TextMethod.of(MethodDescriptor.MethodType.SERVER_STREAMING, "Stock/Find", true);
-  private static final String ONCE = "window=10, windowMin=10, openFirst=1h, openMax=1h";
+  private static final String STAYS_OPEN = "window=10, windowMin=10, openFirst=1h, openMax=1h";
 
   private final List<AtomicInteger> calls = new ArrayList<>();
   private final List<TestServer> servers = new ArrayList<>();
 
-  /** How many of the servers fail, from the first one on. */
+  /**
+   * Servers with an index below this number fail.
+   */
   private volatile int failing;
 
   private final NameResolverProvider names = new Names();
 
-  /** Each test makes its own. */
+  /**
+   * Created by {@link #start} in each test.
+   */
   @SuppressWarnings("NullAway.Init")
   private ManagedChannel channel;
 
@@ -101,18 +107,18 @@ class EndpointBreakersTest {
 
   private void start(int count, String policy) throws IOException {
     for (int i = 0; i < count; i++) {
-      int place = i;
+      int index = i;
       AtomicInteger own = new AtomicInteger();
       calls.add(own);
       servers.add(
-          TestServer.answering(
+          TestServer.unary(
               FIND,
               request -> {
                 own.incrementAndGet();
                 if (request.equals("slow")) {
                   LockSupport.parkNanos(5_000_000);
                 }
-                if (place < failing) {
+                if (index < failing) {
                   throw Status.INTERNAL.asException();
                 }
                 return request;
@@ -127,7 +133,8 @@ class EndpointBreakersTest {
                     "loadBalancingConfig",
                     List.of(Map.of("quorate_breaker", Map.of("policy", policy)))))
             .build();
-    // Until all are connected. By streams: on a busy machine other calls could count as slow.
+    // Wait until all servers are connected. Use streams, because unary calls could count as slow
+    // on a busy machine.
     await()
         .until(
             () -> {
@@ -154,7 +161,7 @@ class EndpointBreakersTest {
 
   private void list(String request) {
     ClientCalls.blockingServerStreamingCall(channel, LIST, CallOptions.DEFAULT, request)
-        .forEachRemaining(answer -> assertThat(answer).isEqualTo(request));
+        .forEachRemaining(response -> assertThat(response).isEqualTo(request));
   }
 
   private int failed(int count) {
@@ -166,16 +173,16 @@ class EndpointBreakersTest {
   }
 
   @Test
-  void calls_go_around_a_server_that_fails() throws IOException {
-    start(4, ONCE);
+  void a_failing_server_is_ejected() throws IOException {
+    start(4, STAYS_OPEN);
     failing = 1;
     assertThat(failed(1_000)).isBetween(5, 10);
     assertThat(failed(1_000)).isZero();
   }
 
   @Test
-  void a_stream_is_not_slow_because_it_lasts() throws IOException {
-    start(2, ONCE + ", slowAfter=1ms, slowRate=50%, failureRate=100%");
+  void a_long_stream_does_not_count_as_a_slow_call() throws IOException {
+    start(2, STAYS_OPEN + ", slowAfter=1ms, slowRate=50%, failureRate=100%");
     int before = calls.get(0).get();
     for (int i = 0; i < 60; i++) {
       list("slow");
@@ -184,20 +191,20 @@ class EndpointBreakersTest {
   }
 
   @Test
-  void at_most_half_of_the_servers_are_left_out() throws IOException {
-    start(4, ONCE);
+  void at_most_half_of_the_servers_are_ejected() throws IOException {
+    start(4, STAYS_OPEN);
     failing = 3;
     failed(1_000);
     AtomicInteger good = calls.get(3);
     int before = good.get();
     int failed = failed(900);
-    // Two are left out; the third shares the calls with the one that works.
+    // Two servers are ejected; the third failing one shares the calls with the healthy one.
     assertThat(failed).isBetween(300, 600);
     assertThat(good.get() - before).isEqualTo(900 - failed);
   }
 
   @Test
-  void a_server_that_works_again_gets_calls_again() throws IOException {
+  void a_recovered_server_is_readmitted() throws IOException {
     start(2, "window=10, windowMin=10, openFirst=1ms, openMax=1ms");
     failing = 1;
     failed(100);
@@ -213,7 +220,7 @@ class EndpointBreakersTest {
   }
 
   @Test
-  void wrong_settings_are_refused_with_the_rule() throws IOException {
+  void invalid_settings_are_rejected_with_the_violated_rule() throws IOException {
     start(1, "");
     EndpointBreakerProvider provider = new EndpointBreakerProvider();
     assertThat(error(provider, Map.of("policy", "window=3")))

@@ -10,8 +10,7 @@ import java.util.List;
 import redis.clients.jedis.RedisClient;
 
 /**
- * A process that takes as many permits as it gets from a limit that it shares with others. It
- * prints when it got each, by the monotonic clock of the machine.
+ * A child process that acquires permits from a shared rate limiter as fast as it can. It prints the time of each grant, from the machine's monotonic clock.
  */
 final class LimitedProcess {
   private LimitedProcess() {}
@@ -39,7 +38,7 @@ final class LimitedProcess {
                   1));
       System.out.println("ready");
       while (System.in.read() != '\n') {
-        // The others may not be ready yet.
+        // Wait for the start signal, which comes once all processes are ready.
       }
       long end = System.nanoTime() + Long.parseLong(args[1]);
       boolean isLimited = false;

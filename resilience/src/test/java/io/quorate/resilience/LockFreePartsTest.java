@@ -15,10 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What several threads do to a part without locks has the same results as if they had done it one
- * after the other. Lincheck tries the orders of their single reads and writes.
+ * Checks with Lincheck that the lock-free components are linearizable: concurrent operations must give the same results as some sequential order of them.
  */
-@Order(0) // Lincheck changes all classes of the JVM: before others have loaded many.
+@Order(0) // Lincheck instruments all loaded classes, so run before other tests load more.
 @Tag("long")
 class LockFreePartsTest {
   private static final long NOW = 0;
@@ -41,12 +40,16 @@ class LockFreePartsTest {
     check(new ModelCheckingOptions(), 200, part);
   }
 
-  /** Places for calls: none is lost, and none is given twice. */
-  public static class Places {
+  /**
+   * The concurrency gate must neither leak a permit nor grant one twice.
+   */
+  public static class GateOperations {
     private final ConcurrencyGate gate = new ConcurrencyGate(22, 22, StateListener.NONE, NOW);
 
-    /** Nearly full. */
-    public Places() {
+    /**
+     * Takes all but two of the permits.
+     */
+    public GateOperations() {
       for (int i = 0; i < 20; i++) {
         gate.tryEnter(Importance.NORMAL, NOW);
       }
@@ -69,11 +72,13 @@ class LockFreePartsTest {
   }
 
   @Test
-  void places_for_calls() {
-    check(Places.class);
+  void the_concurrency_gate_is_linearizable() {
+    check(GateOperations.class);
   }
 
-  /** Retries that calls have saved. */
+  /**
+   * Concurrent deposits to and withdrawals from the retry budget.
+   */
   public static class Retries {
     private final RetryBudget budget = new RetryBudget(0.5, 0, NOW);
 
@@ -89,7 +94,7 @@ class LockFreePartsTest {
   }
 
   @Test
-  void retries_that_calls_have_saved() {
+  void the_retry_budget_is_linearizable() {
     check(Retries.class);
   }
 
@@ -118,11 +123,13 @@ class LockFreePartsTest {
   }
 
   @Test
-  void permits_of_a_user() {
+  void the_rate_limiter_is_linearizable_while_buckets_expire() {
     check(Permits.class);
   }
 
-  /** A breaker that is half-open: two calls may try, and both have to succeed. */
+  /**
+   * A half-open breaker that admits two probes, both of which must succeed.
+   */
   public static class Probes {
     private static final Exception FAILURE = new IllegalStateException("down");
 
@@ -137,7 +144,9 @@ class LockFreePartsTest {
 
     private final long half;
 
-    /** Opened, and its pause has passed. */
+    /**
+     * Opens the breaker, and makes it half-open after its backoff.
+     */
     public Probes() {
       for (int i = 0; i < 100; i++) {
         breaker.ended(breaker.tryEnter(NOW), NOW, 1, FAILURE);
@@ -168,13 +177,15 @@ class LockFreePartsTest {
   }
 
   @Test
-  void calls_that_try_whether_a_service_works_again() {
-    // Not by its single steps: resilience4j looks up changes of state by identity hash codes, which
-    // Lincheck replaces.
+  void the_half_open_breaker_is_linearizable() {
+    // Stress testing instead of model checking: resilience4j looks up state transitions by
+    // identity hash codes, which Lincheck's model checker replaces.
     check(new StressOptions(), 50, Probes.class);
   }
 
-  /** A breaker's window that has room for two results: the last one was slow. */
+  /**
+   * A sliding window of two results, the latest of which is slow.
+   */
   public static class Results {
     private static final long SLOW = Duration.ofHours(1).toNanos();
     private static final Exception FAILURE = new IllegalStateException("down");
@@ -188,7 +199,9 @@ class LockFreePartsTest {
                     .failureRateThreshold(100)
                     .build()));
 
-    /** Never so many failures or slow calls that the breaker opens. */
+    /**
+     * Fills the window. The operations can never reach the thresholds that open the breaker.
+     */
     public Results() {
       results.succeeded(1);
       results.succeeded(SLOW);
@@ -204,7 +217,9 @@ class LockFreePartsTest {
       results.failed(1, FAILURE);
     }
 
-    /** At the end: as many successes as there is room for leave nothing else. */
+    /**
+     * Checks that two more successes displace all failed and slow calls from the window.
+     */
     @Validate
     public void holdsTheLatest() {
       results.succeeded(1);
@@ -217,7 +232,7 @@ class LockFreePartsTest {
   }
 
   @Test
-  void results_of_calls() {
+  void the_result_window_keeps_the_latest_results_under_concurrency() {
     check(Results.class);
   }
 }

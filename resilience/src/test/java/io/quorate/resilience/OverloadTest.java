@@ -14,12 +14,14 @@ class OverloadTest {
   private static final Duration FAST = Duration.ofMillis(10);
   private static final Duration SLOW = FAST.multipliedBy(10);
 
-  /** Calls take ten times as long for a while, and come as before. */
+  /**
+   * The service time temporarily increases tenfold, which overloads the server.
+   */
   @Test
-  void a_server_that_becomes_slow_does_not_work_in_vain() throws Exception {
+  void a_server_that_becomes_slow_completes_most_handled_calls_in_time() throws Exception {
     try (BusyServer server = new BusyServer(10)) {
       server.call(1_000, 1, FAST);
-      // The first queue is lost: until its clients give up, it looks like a harmless burst.
+      // The first backlog times out: until then, it is indistinguishable from a harmless burst.
       server.call(1_500, 8, SLOW);
       BusyServer.Result slow = server.call(3_000, 8, SLOW);
       assertThat(slow.succeeded()).isGreaterThan(slow.handled() * 8 / 10);

@@ -8,11 +8,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Settings of policies, as code and as text. */
+/**
+ * Parsing, formatting and validation of policy settings.
+ */
 class PolicyConfigTest {
 
   @Test
-  void text_says_what_code_says() {
+  void parsed_text_equals_the_same_settings_from_the_builder() {
     PolicyConfig written =
         PolicyConfig.parse(
             """
@@ -33,7 +35,7 @@ class PolicyConfigTest {
   }
 
   @Test
-  void settings_are_read_as_they_were_written() {
+  void settings_survive_a_round_trip_through_text() {
     PolicyConfig config =
         PolicyConfig.builder()
             .timeout(Duration.ofNanos(1_500_000))
@@ -46,7 +48,7 @@ class PolicyConfigTest {
   }
 
   @Test
-  void limits_of_one_attempt_follow_that_of_the_call() {
+  void attempt_timeout_and_slow_threshold_default_to_the_call_timeout() {
     PolicyConfig config = PolicyConfig.parse("timeout=2s");
 
     assertThat(config.attemptTimeout()).isEqualTo(Duration.ofSeconds(2));
@@ -68,14 +70,14 @@ class PolicyConfigTest {
         "timeout 3s | 'timeout 3s' (expected: NAME = VALUE)",
         "probes = 1, probes = 2 | probes: given twice (expected: once)",
       })
-  void what_cannot_be_is_refused_with_the_rule(String text, String message) {
+  void an_invalid_setting_is_rejected_with_the_violated_rule(String text, String message) {
     assertThatThrownBy(() -> PolicyConfig.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(message);
   }
 
   @Test
-  void a_setting_that_does_not_exist_is_refused_with_those_that_do() {
+  void an_unknown_setting_is_rejected_with_the_valid_names() {
     assertThatThrownBy(() -> PolicyConfig.parse("timout = 3s"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("timout: no such setting (expected: one of [timeout, ");

@@ -34,7 +34,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Calls of a gRPC channel, with blocking stubs. */
+/**
+ * Unary gRPC calls under a policy, with blocking stubs.
+ */
 @Timeout(300)
 @Tag("repeat")
 class PolicyInterceptorTest {
@@ -48,7 +50,9 @@ class PolicyInterceptorTest {
   private Server server;
   private ManagedChannel channel;
 
-  /** Answers what it is asked for: a status by its name, nothing for "hang", else an echo. */
+  /**
+   * Fails with the status that the request names, never responds to "hang", and otherwise echoes.
+   */
   private ServerCalls.UnaryMethod<String, String> handler() {
     return (request, response) -> {
       boolean isFirst = requests.incrementAndGet() == 1;
@@ -102,12 +106,14 @@ class PolicyInterceptorTest {
   }
 
   @Test
-  void an_idempotent_method_is_called_again() {
+  void an_idempotent_method_is_retried() {
     assertThat(call(FIND, "once UNAVAILABLE", "")).isEqualTo("once UNAVAILABLE");
     assertThat(requests).hasValue(2);
   }
 
-  /** Attempts of both would multiply. */
+  /**
+   * Otherwise gRPC's retries would multiply those of the policy.
+   */
   @Test
   void retries_of_the_service_config_have_no_effect() {
     Map<String, ?> retries =
@@ -137,14 +143,14 @@ class PolicyInterceptorTest {
   }
 
   @Test
-  void another_method_is_not_and_the_caller_gets_its_status() {
+  void a_non_idempotent_method_is_not_retried_and_returns_its_status() {
     assertThatThrownBy(() -> call(TAKE, "once UNAVAILABLE", ""))
         .satisfies(failure -> assertThat(code(failure)).isEqualTo(Status.Code.UNAVAILABLE));
     assertThat(requests).hasValue(1);
   }
 
   @Test
-  void a_call_that_takes_too_long_ends_at_both_sides() throws InterruptedException {
+  void a_timeout_fails_the_call_and_cancels_it_on_the_server() throws InterruptedException {
     Policy policy = Policy.of("stock", PolicyConfig.parse("timeout=50ms, attempts=1"));
     await()
         .until(
@@ -160,7 +166,7 @@ class PolicyInterceptorTest {
   }
 
   @Test
-  void further_attempts_have_the_context_of_the_caller() {
+  void cancelling_the_callers_context_cancels_a_retry() {
     Context.CancellableContext callers = Context.current().withCancellation();
     callers.run(
         () -> {
@@ -176,7 +182,7 @@ class PolicyInterceptorTest {
   }
 
   @Test
-  void a_failure_that_was_given_up_on_tells_callers_of_this_process_not_to_retry() {
+  void a_failure_is_marked_as_not_retryable_once_retries_are_exhausted() {
     assertThatThrownBy(() -> call(FIND, "always UNAVAILABLE", "attempts=2, retriesPerSecond=0"))
         .satisfies(
             failure -> assertThat(GivenUpException.isIn(failure)).as("%s", failure).isTrue());

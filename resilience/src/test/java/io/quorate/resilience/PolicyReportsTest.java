@@ -22,7 +22,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What policies share with other libraries: metrics, and the settings of resilience4j. */
+/**
+ * Integration with OpenTelemetry, Micrometer and resilience4j's retry configuration.
+ */
 @Tag("repeat")
 class PolicyReportsTest {
   private final AtomicInteger attempts = new AtomicInteger();
@@ -42,7 +44,9 @@ class PolicyReportsTest {
     };
   }
 
-  /** One retry that helps, then failures until the breaker opens, and a refused call. */
+  /**
+   * Causes one successful retry, then failures until the breaker opens, then a rejection.
+   */
   private void call() throws Exception {
     policy.idempotent().call(failing(1, Status.UNAVAILABLE.asException()));
     for (int i = 0; i < 8; i++) {
@@ -52,7 +56,7 @@ class PolicyReportsTest {
   }
 
   @Test
-  void opentelemetry_hears_of_attempts_retries_and_refusals() throws Exception {
+  void opentelemetry_records_attempts_retries_and_rejections() throws Exception {
     InMemoryMetricReader reader = InMemoryMetricReader.create();
     try (OpenTelemetrySdk telemetry =
         OpenTelemetrySdk.builder()
@@ -60,8 +64,8 @@ class PolicyReportsTest {
             .build()) {
       policy.report(telemetry);
       call();
-      Map<String, Double> figures = figures(reader);
-      assertThat(figures)
+      Map<String, Double> metrics = metrics(reader);
+      assertThat(metrics)
           .containsEntry("attempt.duration", 1.0)
           .containsEntry("attempt.duration UNAVAILABLE", 1.0)
           .containsEntry("attempt.duration java.io.IOException", 8.0)
@@ -72,13 +76,15 @@ class PolicyReportsTest {
           .containsEntry("breaker.open", 1.0);
 
       policy.report(OpenTelemetry.noop());
-      assertThat(figures(reader)).doesNotContainKey("limit");
+      assertThat(metrics(reader)).doesNotContainKey("limit");
     }
   }
 
-  /** All figures by name and the one attribute besides the policy. */
-  private static Map<String, Double> figures(InMemoryMetricReader reader) {
-    Map<String, Double> figures = new TreeMap<>();
+  /**
+   * Returns the metric values, keyed by name and by any attribute other than the policy.
+   */
+  private static Map<String, Double> metrics(InMemoryMetricReader reader) {
+    Map<String, Double> metrics = new TreeMap<>();
     for (MetricData metric : reader.collectAllMetrics()) {
       String name = metric.getName().replace("quorate.resilience.", "");
       metric
@@ -99,14 +105,14 @@ class PolicyReportsTest {
                           data.getCount();
                       default -> throw new AssertionError(point);
                     };
-                figures.put(name + more, value);
+                metrics.put(name + more, value);
               });
     }
-    return figures;
+    return metrics;
   }
 
   @Test
-  void micrometer_hears_the_same() throws Exception {
+  void micrometer_records_attempts_retries_and_rejections() throws Exception {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     PolicyMeters.report(policy, registry);
     call();
@@ -139,7 +145,7 @@ class PolicyReportsTest {
   }
 
   @Test
-  void the_retries_of_resilience4j_decide_what_is_tried_again() throws Exception {
+  void a_resilience4j_retry_decides_which_exceptions_are_retried() throws Exception {
     RetryRegistry retries =
         RetryRegistry.of(
             RetryConfig.custom()

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Calls on the caller's thread. */
+/**
+ * Blocking calls under a policy, which run on the caller's thread.
+ */
 @Timeout(300)
 @Tag("repeat")
 class PolicyTest {
@@ -35,7 +37,9 @@ class PolicyTest {
         "stock", PolicyConfig.parse(QUICK_RETRIES + "timeout=" + timeout + ", " + config));
   }
 
-  /** Fails some times, then answers. */
+  /**
+   * Returns a task that fails the given number of times and then succeeds.
+   */
   private Callable<String> failing(int times, Exception failure) {
     return () -> {
       if (attempts.incrementAndGet() <= times) {
@@ -46,14 +50,14 @@ class PolicyTest {
   }
 
   @Test
-  void an_idempotent_call_is_tried_again() throws Exception {
+  void an_idempotent_call_is_retried() throws Exception {
     assertThat(policy("").idempotent().call(failing(1, new IOException("reset"))))
         .isEqualTo("done");
     assertThat(attempts).hasValue(2);
   }
 
   @Test
-  void any_other_call_is_tried_again_only_if_the_service_has_not_seen_it() throws Exception {
+  void a_non_idempotent_call_is_retried_only_if_it_was_never_sent() throws Exception {
     Policy policy = policy("");
     assertThatThrownBy(() -> policy.call(failing(1, new IOException("reset")))).hasMessage("reset");
     assertThatThrownBy(() -> policy.call(failing(2, Status.UNAVAILABLE.asException())))
@@ -67,7 +71,7 @@ class PolicyTest {
   }
 
   @Test
-  void what_is_not_named_is_not_tried_again_and_thrown_as_it_is() {
+  void an_exception_not_listed_in_retry_on_is_rethrown_without_a_retry() {
     IllegalStateException failure = new IllegalStateException("wrong");
 
     assertThatThrownBy(() -> policy("").idempotent().call(failing(1, failure))).isSameAs(failure);
@@ -75,7 +79,7 @@ class PolicyTest {
   }
 
   @Test
-  void a_call_ends_with_the_last_failure_after_as_many_attempts_as_allowed() {
+  void the_last_failure_is_thrown_when_attempts_are_exhausted() {
     Policy policy = policy("attempts=10");
 
     assertThatThrownBy(() -> policy.idempotent().call(failing(99, new IOException("reset"))))
@@ -94,9 +98,11 @@ class PolicyTest {
     assertThat(Thread.currentThread().isInterrupted()).isFalse();
   }
 
-  /** Both times are up at once, and there is one interrupt flag. */
+  /**
+   * Both timeouts expire together, so the inner policy may consume the outer one's interrupt.
+   */
   @Test
-  void a_policy_within_a_call_does_not_make_it_longer() {
+  void a_nested_policy_does_not_extend_the_outer_timeout() {
     Policy outer = policy("50ms", "attempts=1");
     Policy inner = policy("attemptTimeout=50ms, attempts=10").idempotent();
 
@@ -119,7 +125,7 @@ class PolicyTest {
   }
 
   @Test
-  void a_breaker_that_is_open_refuses_calls_and_says_why() {
+  void an_open_breaker_rejects_calls_and_reports_the_reason() {
     Policy policy = policy("window=10, windowMin=10, openFirst=1min, openMax=1min");
     for (int i = 0; i < 10; i++) {
       assertThatThrownBy(() -> policy.call(failing(99, new IllegalStateException("down"))))
@@ -138,7 +144,7 @@ class PolicyTest {
   }
 
   @Test
-  void wrong_requests_do_not_open_the_breaker() {
+  void caller_errors_do_not_open_the_breaker() {
     Policy policy = policy("window=10, windowMin=10");
     for (int i = 0; i < 20; i++) {
       assertThatThrownBy(() -> policy.call(failing(99, Status.NOT_FOUND.asRuntimeException())))
@@ -147,9 +153,8 @@ class PolicyTest {
     assertThat(policy.status()).startsWith("stock: circuit breaker closed");
   }
 
-  /** Neither what the caller broke off, nor what a policy within this one has refused. */
   @Test
-  void calls_without_an_answer_do_not_open_the_breaker() {
+  void interrupts_and_nested_rejections_do_not_open_the_breaker() {
     Policy policy = policy("window=10, windowMin=10");
     CallRefusedException refused =
         new CallRefusedException("inner", CallRefusedException.Reason.TOO_MANY_CALLS);
@@ -170,14 +175,16 @@ class PolicyTest {
   }
 
   @Test
-  void a_policy_is_changed_while_it_is_used() throws Exception {
+  void a_configuration_change_applies_to_later_calls() throws Exception {
     Policy policy = policy("attempts=1");
     policy.change(PolicyConfig.parse(QUICK_RETRIES + "timeout=1h, attempts=2"));
 
     assertThat(policy.idempotent().call(failing(1, new IOException("reset")))).isEqualTo("done");
   }
 
-  /** A call that hangs counts while it hangs: its end may never come. */
+  /**
+   * A hung call must count while it is in flight, because it may never complete.
+   */
   @Test
   void calls_in_flight_that_are_slow_open_the_breaker() throws Exception {
     Policy policy = policy("window=10, windowMin=10, slowAfter=20ms, openFirst=1h, openMax=1h");
@@ -206,7 +213,9 @@ class PolicyTest {
     assertThat(attempts).hasValue(0);
   }
 
-  /** Whatever happens to the callers, each permit comes back. */
+  /**
+   * Every permit must be released, whether its call succeeds, fails, times out or is interrupted.
+   */
   @Test
   void ten_thousand_virtual_threads_lose_no_permit() throws Exception {
     Policy policy = policy("1s", "attemptTimeout=20ms, attempts=2, limitMin=64, limitMax=64");
@@ -231,7 +240,7 @@ class PolicyTest {
                             };
                           });
                 } catch (Exception | AssertionError expected) {
-                  // What counts is what is left behind.
+                  // The outcome is irrelevant; the test checks for leaked permits.
                 }
                 if (!Thread.currentThread().isInterrupted() || kind != 0) {
                   ended.incrementAndGet();

@@ -29,10 +29,12 @@ class RateLimiterTest {
     return RateLimiter.of(permits, SECOND, burst, keysMax, world.ticker());
   }
 
-  /** At most rate * T + burst in any window, however the calls come. */
+  /**
+   * Any interval T allows at most rate * T + burst permits, for any arrival pattern.
+   */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void no_window_has_more_than_allowed(long seed) {
+  void no_sliding_window_exceeds_the_rate_plus_the_burst(long seed) {
     RateLimiter limiter = limiter(100, 10, 10);
     SeededRandom random = new SeededRandom(seed);
     Deque<Long> granted = new ArrayDeque<>();
@@ -152,7 +154,7 @@ class RateLimiterTest {
   }
 
   @Test
-  void threads_do_not_get_more_together() throws Exception {
+  void concurrent_threads_cannot_exceed_the_burst() throws Exception {
     RateLimiter limiter = RateLimiter.of(1, Duration.ofHours(1), 1_000);
     AtomicInteger granted = new AtomicInteger();
     List<Thread> threads = new ArrayList<>();
@@ -187,9 +189,11 @@ class RateLimiterTest {
     }
   }
 
-  /** The second thread is the clock, which is read in the middle of the first one's attempt. */
+  /**
+   * The ticker simulates a second thread, which expires the bucket in the middle of an acquisition.
+   */
   @Test
-  void a_key_that_is_forgotten_meanwhile_gets_no_more_than_others() {
+  void a_bucket_that_expires_during_an_acquisition_grants_no_extra_permit() {
     AtomicLong now = new AtomicLong();
     AtomicReference<Runnable> meanwhile = new AtomicReference<>(() -> {});
     RateLimiter limiter =

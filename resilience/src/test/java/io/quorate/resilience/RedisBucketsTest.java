@@ -47,7 +47,9 @@ class RedisBucketsTest {
     }
   }
 
-  /** Its fallback rejects every key of these tests, so each permit comes from Redis. */
+  /**
+   * Creates a limiter whose fallback is already exhausted, so that every permit comes from Redis.
+   */
   private SharedRateLimiter limiter(int permits, Duration period, int burst) {
     RateLimiter fallback = RateLimiter.of(1, DAY, 1);
     for (String key : new String[] {"ann", "bob", "eve", "unlucky"}) {

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How many requests wait for a Redis that hangs. The test decides when each call returns. */
+/**
+ * Bounds on the requests that wait for a hung Redis. The test controls when each call returns.
+ */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("repeat")
 class RedisOutageTest {
@@ -143,7 +145,7 @@ class RedisOutageTest {
   }
 
   @Test
-  void callers_that_keep_giving_up_on_a_silent_redis_make_an_outage() {
+  void repeated_interrupts_while_redis_hangs_count_as_an_outage() {
     RedisScript silent =
         (script, keys, arguments) -> {
           blocked.incrementAndGet();

@@ -52,17 +52,19 @@ class RedisTopologiesTest {
             .redirectTo(home.resolve("log"))
             .start();
     servers.put(port, server);
-    server.awaitReady(() -> ask(port, Jedis::ping).equals("PONG"));
+    server.awaitReady(() -> query(port, Jedis::ping).equals("PONG"));
     return port;
   }
 
-  private static <T> T ask(int port, Function<Jedis, T> command) {
+  private static <T> T query(int port, Function<Jedis, T> command) {
     try (Jedis node = new Jedis(HOST, port, 30_000)) {
       return command.apply(node);
     }
   }
 
-  /** Its fallback grants a single permit, so more than that come from Redis. */
+  /**
+   * Creates a limiter whose fallback grants one permit, so that any further ones come from Redis.
+   */
   private static SharedRateLimiter limiter(RedisScript redis) {
     return SharedRateLimiter.of("api", 1, DAY, 5, redis, RateLimiter.of(1, DAY, 1));
   }
@@ -88,7 +90,7 @@ class RedisTopologiesTest {
         .until(
             () ->
                 ports.stream()
-                    .allMatch(port -> ask(port, Jedis::clusterInfo).contains("cluster_state:ok")));
+                    .allMatch(port -> query(port, Jedis::clusterInfo).contains("cluster_state:ok")));
 
     try (var client = RedisClusterClient.create(new HostAndPort(HOST, ports.getFirst()))) {
       for (int i = 0; i < 20; i++) {
@@ -96,20 +98,20 @@ class RedisTopologiesTest {
         assertThat(granted(limiter(client::eval), "user" + i)).isZero();
       }
     }
-    assertThat(ports).allMatch(port -> ask(port, Jedis::dbSize) > 0);
+    assertThat(ports).allMatch(port -> query(port, Jedis::dbSize) > 0);
   }
 
   @Test
   void buckets_survive_a_failover() throws Exception {
     int primary = start("repl-diskless-sync-delay 0");
     int replica = start("replicaof " + HOST + " " + primary);
-    await().until(() -> ask(replica, Jedis::info).contains("master_link_status:up"));
+    await().until(() -> query(replica, Jedis::info).contains("master_link_status:up"));
     int sentinel =
         start(
             "sentinel monitor main %s %d 1\nsentinel down-after-milliseconds main 2000\nsentinel failover-timeout main 5000"
                 .formatted(HOST, primary),
             "--sentinel");
-    await().until(() -> !ask(sentinel, node -> node.sentinelReplicas("main")).isEmpty());
+    await().until(() -> !query(sentinel, node -> node.sentinelReplicas("main")).isEmpty());
 
     try (var client =
         RedisSentinelClient.builder()
@@ -118,7 +120,7 @@ class RedisTopologiesTest {
             .build()) {
       SharedRateLimiter limiter = limiter(client::eval);
       assertThat(granted(limiter, "ann")).isEqualTo(5);
-      await().until(() -> ask(replica, node -> node.get("api:ann")), client.get("api:ann")::equals);
+      await().until(() -> query(replica, node -> node.get("api:ann")), client.get("api:ann")::equals);
 
       requireNonNull(servers.get(primary)).close();
 

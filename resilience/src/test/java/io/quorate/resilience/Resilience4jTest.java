@@ -131,7 +131,7 @@ class Resilience4jTest {
   }
 
   @Test
-  void a_breaker_with_its_own_predicate_decides_about_those_too() {
+  void a_breaker_with_its_own_predicate_can_record_caller_errors() {
     breakerConfig.recordExceptions(io.grpc.StatusException.class);
     retryConfig.maxAttempts(1);
     start();

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** How many retries are allowed. */
+/**
+ * The retry budget's ratio, cap and minimum rate.
+ */
 class RetryBudgetTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
   @Test
-  void calls_that_all_fail_make_a_fifth_more_load() {
+  void retries_add_20_percent_load_when_all_calls_fail() {
     RetryBudget budget = new RetryBudget(0.2, 1, 0);
     int retries = 0;
     for (int call = 0; call < 10_000; call++) {

@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Servers that refuse what is too much for them, with real connections. */
+/**
+ * Server-side load shedding, with real connections.
+ */
 @Timeout(300)
 class ServerLimitTest {
   private static final MethodDescriptor<String, String> FIND = TextMethod.unary("Stock/Find", true);
@@ -39,7 +41,9 @@ class ServerLimitTest {
     return builder -> limit.set(ServerLimit.protect(builder, "stock", calls, calls));
   }
 
-  /** A limit that is found by measuring. */
+  /**
+   * Installs an adaptive concurrency limit.
+   */
   private static ServerLimit protect(ServerBuilder<?> builder) {
     // #region server-limit
     ServerLimit limit = ServerLimit.protect(builder, "stock", 4, 1_000);
@@ -48,7 +52,7 @@ class ServerLimitTest {
   }
 
   private TestServer server(int calls) throws IOException {
-    return TestServer.answering(
+    return TestServer.unary(
         FIND,
         request -> {
           handled.release();
@@ -88,10 +92,9 @@ class ServerLimitTest {
     }
   }
 
-  /** Whatever becomes of a call, its place is free again. */
   @Test
   @Tag("repeat")
-  void a_call_that_ends_in_any_way_leaves_its_place() throws Exception {
+  void cancelled_expired_and_unimplemented_calls_release_their_permits() throws Exception {
     try (TestServer server = server(1)) {
       ManagedChannel channel = server.channel();
       ListenableFuture<String> cancelled = begin(channel, CallOptions.DEFAULT);
@@ -130,37 +133,39 @@ class ServerLimitTest {
 
   @Test
   @Tag("repeat")
-  void importance_travels_with_the_calls_that_a_server_makes() throws Exception {
-    AtomicReference<Importance> heard = new AtomicReference<>();
+  void priority_propagates_to_downstream_calls() throws Exception {
+    AtomicReference<Importance> received = new AtomicReference<>();
     Policy policy = Policy.of("stock", PolicyConfig.parse("timeout=1h"));
     try (TestServer last =
-            TestServer.answering(
+            TestServer.unary(
                 FIND,
                 request -> {
-                  heard.set(CallContext.IMPORTANCE.get());
+                  received.set(CallContext.IMPORTANCE.get());
                   return request;
                 },
                 ServerLimitTest::protect);
         TestServer first =
-            TestServer.answering(
+            TestServer.unary(
                 FIND,
                 request -> call(last.channel(policy), request, CallOptions.DEFAULT),
                 ServerLimitTest::protect)) {
       ManagedChannel channel = first.channel(policy);
       for (Importance each : Importance.values()) {
         call(channel, "a", CallOptions.DEFAULT.withOption(PolicyInterceptor.IMPORTANCE, each));
-        assertThat(heard).hasValue(each);
+        assertThat(received).hasValue(each);
       }
     }
   }
 
-  /** Through three layers that each try three times: 27 calls of one without a budget. */
+  /**
+   * Without a budget, three layers with three attempts each would turn one call into 27.
+   */
   @Test
   void layers_of_retries_do_not_multiply() throws Exception {
     AtomicInteger load = new AtomicInteger();
     String config = "timeout=1h, pauseFirst=1ms, pauseMax=1ms, retriesPerSecond=0";
     try (TestServer last =
-            TestServer.answering(
+            TestServer.unary(
                 FIND,
                 request -> {
                   load.incrementAndGet();
@@ -168,12 +173,12 @@ class ServerLimitTest {
                 },
                 any -> {});
         TestServer second =
-            TestServer.answering(
-                FIND, TestServer.asking(last.channel(endless(config)), FIND), any -> {});
+            TestServer.unary(
+                FIND, TestServer.forwardTo(last.channel(noBreaker(config)), FIND), any -> {});
         TestServer first =
-            TestServer.answering(
-                FIND, TestServer.asking(second.channel(endless(config)), FIND), any -> {})) {
-      ManagedChannel channel = first.channel(endless(config));
+            TestServer.unary(
+                FIND, TestServer.forwardTo(second.channel(noBreaker(config)), FIND), any -> {})) {
+      ManagedChannel channel = first.channel(noBreaker(config));
       for (int i = 0; i < 1_000; i++) {
         assertThatThrownBy(() -> call(channel, "a", CallOptions.DEFAULT))
             .hasMessageContaining("UNAVAILABLE");
@@ -183,7 +188,7 @@ class ServerLimitTest {
   }
 
   /** A policy whose breaker never opens: only the budget limits the load. */
-  private static Policy endless(String config) {
+  private static Policy noBreaker(String config) {
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
     breaker.transitionToDisabledState();
     return Policy.of("stock", PolicyConfig.parse(config), breaker);

@@ -44,7 +44,7 @@ class SharedLimitBoundsTest {
 
   @ParameterizedTest(name = "{0}, {1} processes, {2} a second, seed 1")
   @MethodSource("loads")
-  void at_80_percent_it_rejects_about_as_much_as_one_local_limiter(
+  void at_80_percent_load_rejections_are_close_to_those_of_one_local_limiter(
       Traffic traffic, int processes, int rate, @TempDir Path directory) throws Exception {
     try (RedisServer redis = new RedisServer(directory);
         RedisClient client = redis.client()) {
@@ -97,7 +97,7 @@ class SharedLimitBoundsTest {
   }
 
   @Test
-  void a_distant_redis_rejects_the_excess_instead_of_delaying_it(@TempDir Path directory)
+  void excess_requests_are_rejected_rather_than_delayed_when_redis_is_slow(@TempDir Path directory)
       throws Exception {
     try (RedisServer redis = new RedisServer(directory);
         RedisClient client = redis.client()) {

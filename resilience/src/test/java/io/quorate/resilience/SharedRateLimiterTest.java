@@ -48,7 +48,7 @@ class SharedRateLimiterTest {
   }
 
   /** A limiter with a client of its own, like that of another process. */
-  private SharedRateLimiter limiter(int meanwhile) {
+  private SharedRateLimiter limiter(int fallbackPermits) {
     RedisClient client = redis.client();
     clients.add(client);
     return SharedRateLimiter.of(
@@ -60,12 +60,14 @@ class SharedRateLimiterTest {
           requests.incrementAndGet();
           return client.eval(script, keys, arguments);
         },
-        RateLimiter.of(meanwhile, Duration.ofHours(1), 1));
+        RateLimiter.of(fallbackPermits, Duration.ofHours(1), 1));
   }
 
-  /** Also while Redis is killed, and after it has come back without its data. */
+  /**
+   * The bound also holds across a Redis crash and a restart without data.
+   */
   @Test
-  void four_processes_together_get_what_is_allowed(@TempDir Path logs) throws Exception {
+  void four_processes_share_one_rate_limit_fairly(@TempDir Path logs) throws Exception {
     List<ChildProcess> processes = new ArrayList<>();
     for (int i = 0; i < PROCESSES; i++) {
       processes.add(LimitedProcess.start(redis.port(), RUN, logs.resolve(i + ".log")));
@@ -92,10 +94,10 @@ class SharedRateLimiterTest {
     } finally {
       processes.forEach(ChildProcess::close);
     }
-    // None gets nearly all, and none next to nothing.
+    // Fairness: no process is starved.
     assertThat(Collections.min(shares)).as("%s", shares).isGreaterThan(Collections.max(shares) / 3);
     Collections.sort(times);
-    int burst = BURST + PROCESSES; // Each has one of its own while Redis is away.
+    int burst = BURST + PROCESSES; // Each fallback adds one permit during the outage.
     for (int from = 0; from < times.size(); from++) {
       for (int to = from; to < times.size(); to++) {
         double seconds = (times.get(to) - times.get(from)) / 1e9;
@@ -109,7 +111,7 @@ class SharedRateLimiterTest {
   }
 
   @Test
-  void another_limit_holds_while_redis_is_away() throws Exception {
+  void the_local_fallback_applies_while_redis_is_unavailable() throws Exception {
     SharedRateLimiter limiter = limiter(1);
     assertThat(limiter.tryAcquire("user")).isTrue();
     redis.kill();
@@ -120,10 +122,10 @@ class SharedRateLimiterTest {
     assertThat(requests.get() - before).isLessThanOrEqualTo(1);
 
     redis.restart();
-    int asked = requests.get();
+    int beforeRecovery = requests.get();
     for (int i = 0; i < BURST; i++) {
       await().until(() -> limiter.tryAcquire("third"));
     }
-    assertThat(requests.get()).isGreaterThan(asked);
+    assertThat(requests.get()).isGreaterThan(beforeRecovery);
   }
 }

@@ -56,7 +56,9 @@ interface SimulatedGuard {
                 : Deadline.after(deadline.toNanos(), TimeUnit.NANOSECONDS, ticker));
   }
 
-  /** A server with the limits of the manual. Its clients give up after 10 s at the latest. */
+  /**
+   * Returns a server limit with the documented bounds. Calls without a deadline time out after 10 s.
+   */
   static SimulatedGuard serverLimit(SimWorld world) {
     ServerAdmission admission = new ServerAdmission(4, 1_000, StateListener.NONE, world.nanos());
     return (service, importance, deadline) -> {

@@ -11,11 +11,12 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A service in virtual time: workers that handle one call each and a queue before them. Calls come
- * at random, whether earlier ones have ended or not, and pass a gate first.
+ * A queueing model of a service in virtual time: a concurrency gate, a queue and a pool of workers. The load is open-loop, with Poisson arrivals and exponential service times.
  */
 final class SimulatedService {
-  /** What became of the calls of one importance. */
+  /**
+   * The call counts for one priority.
+   */
   static final class Count {
     int called;
     int succeeded;
@@ -36,10 +37,9 @@ final class SimulatedService {
   private int busy;
 
   /**
-   * A service without calls.
-   *
-   * @param work how long a worker needs for a call, on average
-   * @param timeout after which a caller does not wait any longer
+   * Creates an idle service.
+   * @param work the mean service time of a call
+   * @param timeout the clients' timeout
    */
   SimulatedService(
       SimWorld world, ConcurrencyGate gate, int workers, Duration work, Duration timeout) {
@@ -52,7 +52,9 @@ final class SimulatedService {
     reset();
   }
 
-  /** What the service can do, in calls a second. */
+  /**
+   * Returns the maximum throughput, in calls per second.
+   */
   double capacity() {
     return workers / (work.toNanos() / 1e9);
   }
@@ -66,14 +68,13 @@ final class SimulatedService {
   }
 
   /**
-   * Begins to call, or calls at another rate.
-   *
-   * @param share of critical calls, 0..1
+   * Starts the load, or changes its rate.
+   * @param criticalRatio the fraction of critical calls, from 0 to 1
    */
-  void call(double rate, double share) {
+  void call(double rate, double criticalRatio) {
     boolean isNew = perSecond == 0;
     perSecond = rate;
-    critical = share;
+    critical = criticalRatio;
     if (isNew) {
       next();
     }
@@ -101,7 +102,9 @@ final class SimulatedService {
     }
   }
 
-  /** The caller has an answer, or does not wait any longer: what counts is what came first. */
+  /**
+   * Ends a call with its response or its timeout, whichever comes first.
+   */
   private void end(Call call, boolean isLate) {
     if (!call.isOver.getAndSet(true)) {
       long now = world.nanos();
@@ -135,7 +138,9 @@ final class SimulatedService {
     return counts.computeIfAbsent(importance, key -> new Count());
   }
 
-  /** Successful calls of every importance since the last {@link #reset}. */
+  /**
+   * Returns the number of successful calls of all priorities since the last {@link #reset}.
+   */
   int succeeded() {
     return counts.values().stream().mapToInt(each -> each.succeeded).sum();
   }

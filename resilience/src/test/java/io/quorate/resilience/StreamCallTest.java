@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Calls that stream, to a server with real connections. */
+/**
+ * Streaming gRPC calls under a policy, with real connections.
+ */
 @Timeout(300)
 @Tag("repeat")
 class StreamCallTest {
@@ -47,7 +49,9 @@ class StreamCallTest {
   private final AtomicInteger attempts = new AtomicInteger();
   private final CountDownLatch cancelled = new CountDownLatch(1);
 
-  /** Each test starts its own. */
+  /**
+   * Started by each test.
+   */
   @SuppressWarnings("NullAway.Init")
   private TestServer server;
 
@@ -67,7 +71,9 @@ class StreamCallTest {
     server = TestServer.of(method, ServerCalls.asyncServerStreamingCall(handler), any -> {});
   }
 
-  /** Fails at the first attempt after some messages, then sends all three. */
+  /**
+   * Returns a handler whose first attempt fails after some messages, and whose retries send all three.
+   */
   private ServerCalls.ServerStreamingMethod<String, String> failingAfter(int messages) {
     return (request, response) -> {
       boolean isFirst = attempts.incrementAndGet() == 1;
@@ -82,9 +88,9 @@ class StreamCallTest {
     };
   }
 
-  private static List<String> all(Iterator<String> answers) {
+  private static List<String> all(Iterator<String> responses) {
     List<String> all = new ArrayList<>();
-    answers.forEachRemaining(all::add);
+    responses.forEachRemaining(all::add);
     return all;
   }
 
@@ -98,14 +104,14 @@ class StreamCallTest {
   }
 
   @Test
-  void a_stream_that_fails_before_its_first_response_is_tried_again() throws IOException {
+  void a_stream_that_fails_before_its_first_response_is_retried() throws IOException {
     serve(LIST, failingAfter(0));
     assertThat(list(channel(""), LIST)).containsExactly("a1", "a2", "a3");
     assertThat(attempts).hasValue(2);
   }
 
   @Test
-  void a_stream_that_has_begun_to_answer_is_not() throws IOException {
+  void a_stream_is_not_retried_after_its_first_response() throws IOException {
     serve(LIST, failingAfter(2));
     assertThatThrownBy(() -> list(channel(""), LIST))
         .satisfies(e -> assertThat(status(e).getCode()).isEqualTo(Status.Code.UNAVAILABLE));
@@ -113,14 +119,16 @@ class StreamCallTest {
   }
 
   @Test
-  void a_stream_that_may_change_something_is_not() throws IOException {
+  void a_non_idempotent_stream_is_not_retried() throws IOException {
     serve(CHANGE, failingAfter(0));
     assertThatThrownBy(() -> list(channel(""), CHANGE))
         .satisfies(e -> assertThat(status(e).getCode()).isEqualTo(Status.Code.UNAVAILABLE));
     assertThat(attempts).hasValue(1);
   }
 
-  /** Fails at the first attempt when it gets "b"; else answers with all requests. */
+  /**
+   * Responds with the concatenated requests, except that the first attempt fails on "b".
+   */
   private StreamObserver<String> collect(StreamObserver<String> response) {
     boolean isFirst = attempts.incrementAndGet() == 1;
     StringBuilder all = new StringBuilder();
@@ -144,7 +152,7 @@ class StreamCallTest {
     };
   }
 
-  private static final class Answer extends CompletableFuture<String>
+  private static final class ResponseFuture extends CompletableFuture<String>
       implements StreamObserver<String> {
     @Override
     public void onNext(String message) {
@@ -160,59 +168,59 @@ class StreamCallTest {
     public void onCompleted() {}
   }
 
-  private Answer send(String config, String... messages) throws IOException {
+  private ResponseFuture send(String config, String... messages) throws IOException {
     server = TestServer.of(COUNT, ServerCalls.asyncClientStreamingCall(this::collect), any -> {});
-    Answer answer = new Answer();
+    ResponseFuture result = new ResponseFuture();
     StreamObserver<String> requests =
         ClientCalls.asyncClientStreamingCall(
-            channel(config).newCall(COUNT, CallOptions.DEFAULT), answer);
+            channel(config).newCall(COUNT, CallOptions.DEFAULT), result);
     for (String message : messages) {
       requests.onNext(message);
     }
     requests.onCompleted();
-    return answer;
+    return result;
   }
 
   @Test
-  void another_attempt_gets_all_requests() throws IOException {
+  void a_retry_replays_all_request_messages() throws IOException {
     assertThat(send("", "a", "b", "c", "d").join()).isEqualTo("abcd");
     assertThat(attempts).hasValue(2);
   }
 
   @Test
-  void requests_that_are_too_long_to_be_kept_are_sent_once() throws IOException {
-    Answer answer = send("streamBuffer=10", "a", "b and more");
-    assertThat(answer).failsWithin(Duration.ofSeconds(30));
+  void a_stream_that_overflows_the_replay_buffer_is_not_retried() throws IOException {
+    ResponseFuture result = send("streamBuffer=10", "a", "b and more");
+    assertThat(result).failsWithin(Duration.ofSeconds(30));
     assertThat(attempts).hasValue(1);
   }
 
   @Test
-  void a_stream_without_messages_ends_on_both_sides() throws Exception {
+  void an_idle_stream_times_out_and_is_cancelled_on_the_server() throws Exception {
     serve(
         LIST,
         (request, response) -> {
           Context.current().addListener(context -> cancelled.countDown(), Runnable::run);
           response.onNext(request);
         });
-    List<String> heard = new ArrayList<>();
+    List<String> received = new ArrayList<>();
     await()
         .until(
             () -> {
-              Iterator<String> answers =
+              Iterator<String> responses =
                   ClientCalls.blockingServerStreamingCall(
                       channel("streamIdle=100ms"), LIST, CallOptions.DEFAULT, "a");
-              assertThatThrownBy(() -> answers.forEachRemaining(heard::add))
+              assertThatThrownBy(() -> responses.forEachRemaining(received::add))
                   .satisfies(
                       e -> assertThat(status(e).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED))
                   .hasMessageContaining("stock: no message for 100ms");
-              return !heard.isEmpty(); // The first message may take too long as well.
+              return !received.isEmpty(); // The first message may take too long as well.
             });
-    assertThat(heard).containsExactly("a");
+    assertThat(received).containsExactly("a");
     cancelled.await();
   }
 
   @Test
-  void a_stream_does_not_grow_older_than_allowed() throws Exception {
+  void a_stream_ends_at_its_maximum_age() throws Exception {
     serve(
         LIST,
         (request, response) -> {
@@ -236,7 +244,7 @@ class StreamCallTest {
   }
 
   @Test
-  void both_sides_can_talk_at_the_same_time() throws Exception {
+  void a_bidirectional_stream_delivers_all_messages_in_order() throws Exception {
     server =
         TestServer.of(
             TALK,
@@ -257,7 +265,7 @@ class StreamCallTest {
                       }
                     }),
             any -> {});
-    List<String> heard = new ArrayList<>();
+    List<String> received = new ArrayList<>();
     CompletableFuture<Void> end = new CompletableFuture<>();
     StreamObserver<String> requests =
         ClientCalls.asyncBidiStreamingCall(
@@ -265,7 +273,7 @@ class StreamCallTest {
             new StreamObserver<>() {
               @Override
               public void onNext(String message) {
-                heard.add(message);
+                received.add(message);
               }
 
               @Override
@@ -285,11 +293,11 @@ class StreamCallTest {
     }
     requests.onCompleted();
     end.join();
-    assertThat(heard).isEqualTo(expected);
+    assertThat(received).isEqualTo(expected);
   }
 
   @Test
-  void a_stream_can_be_cancelled_while_it_waits_for_another_attempt() throws IOException {
+  void a_stream_can_be_cancelled_during_its_backoff() throws IOException {
     // A pushback sets the delay, because a backoff has full jitter and can be arbitrarily short.
     serve(
         LIST,
@@ -299,16 +307,15 @@ class StreamCallTest {
           trailers.put(Failures.PUSHBACK, "3600000");
           response.onError(Status.UNAVAILABLE.asException(trailers));
         });
-    Answer answer = new Answer();
+    ResponseFuture result = new ResponseFuture();
     ClientCall<String, String> call = channel("").newCall(LIST, CallOptions.DEFAULT);
-    ClientCalls.asyncServerStreamingCall(call, "a", answer);
+    ClientCalls.asyncServerStreamingCall(call, "a", result);
     await().until(() -> attempts.get() > 0);
     call.cancel("enough", null);
-    assertThat(answer).failsWithin(Duration.ofSeconds(30));
+    assertThat(result).failsWithin(Duration.ofSeconds(30));
     assertThat(attempts).hasValue(1);
   }
 
-  /** The breaker and the limit see streams too. */
   @Test
   void a_stream_is_refused_while_the_breaker_is_open() throws IOException {
     serve(

@@ -21,11 +21,15 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
-/** A gRPC server on a port of this machine, with the channels to it. */
+/**
+ * A gRPC server on a loopback port. Closing it also closes the channels that it has created.
+ */
 final class TestServer implements AutoCloseable {
-  /** Answers a request. */
+  /**
+   * Computes the response to a unary request.
+   */
   interface Handler {
-    String answer(String request) throws Exception;
+    String handle(String request) throws Exception;
   }
 
   private final Server server;
@@ -36,9 +40,8 @@ final class TestServer implements AutoCloseable {
   }
 
   /**
-   * A server with one method.
-   *
-   * @param settings of the server, such as a limit
+   * Starts a server with one method.
+   * @param settings customizes the server, for example with a limit
    */
   static TestServer of(
       MethodDescriptor<String, String> method,
@@ -57,8 +60,10 @@ final class TestServer implements AutoCloseable {
     return new TestServer(builder.build().start());
   }
 
-  /** A server whose handlers run on threads that may wait. */
-  static TestServer answering(
+  /**
+   * Starts a server with one unary method, whose handler may block.
+   */
+  static TestServer unary(
       MethodDescriptor<String, String> method,
       Handler handler,
       Consumer<NettyServerBuilder> settings)
@@ -68,7 +73,7 @@ final class TestServer implements AutoCloseable {
         ServerCalls.asyncUnaryCall(
             (request, response) -> {
               try {
-                response.onNext(handler.answer(request));
+                response.onNext(handler.handle(request));
                 response.onCompleted();
               } catch (Exception e) {
                 response.onError(e);
@@ -77,8 +82,10 @@ final class TestServer implements AutoCloseable {
         settings);
   }
 
-  /** Hands requests on to another server. */
-  static Handler asking(Channel next, MethodDescriptor<String, String> method) {
+  /**
+   * Returns a handler that forwards requests to another server.
+   */
+  static Handler forwardTo(Channel next, MethodDescriptor<String, String> method) {
     return request -> ClientCalls.blockingUnaryCall(next, method, CallOptions.DEFAULT, request);
   }
 

@@ -7,7 +7,9 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** Methods of gRPC whose messages are text. */
+/**
+ * Creates gRPC method descriptors whose messages are UTF-8 strings.
+ */
 final class TextMethod implements MethodDescriptor.Marshaller<String> {
   private TextMethod() {}
 

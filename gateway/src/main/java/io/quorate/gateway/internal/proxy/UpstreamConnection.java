@@ -73,7 +73,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
   /**
    * Creates an unconnected socket.
    *
-   * @throws ChannelException if the process has no file descriptor left
+   * @throws io.netty.channel.ChannelException if the process has no file descriptor left
    */
   UpstreamConnection(Endpoint endpoint, EventLoop loop, BufferBudget budget) {
     this.unsent = new WriteQueue(budget);

@@ -14,13 +14,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Messages of gRPC in a body that arrives in pieces. */
+/**
+ * Decoding of length-prefixed gRPC messages from a fragmented body.
+ */
 class MessageFramesTest {
   private static final int BYTES_MAX = 4 << 20;
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void messages_do_not_depend_on_how_the_body_is_cut(long seed) {
+  void messages_are_decoded_regardless_of_fragmentation(long seed) {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     List<byte[]> sent = new ArrayList<>();
     ByteBuf body = Unpooled.buffer();
@@ -41,7 +43,7 @@ class MessageFramesTest {
   }
 
   @Test
-  void announced_message_takes_no_memory_before_it_arrives() {
+  void declared_length_is_not_allocated_before_the_data_arrives() {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();
     for (int i = 0; i < 1_000; i++) {

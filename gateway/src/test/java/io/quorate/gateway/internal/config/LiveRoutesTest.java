@@ -24,11 +24,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Routes follow the descriptors of their services. */
+/**
+ * Routes are updated when a service's descriptor changes, without a configuration reload.
+ */
 @Timeout(300)
 class LiveRoutesTest {
   /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
-  private static final RegistryConfig PATIENT =
+  private static final RegistryConfig LONG_TIMEOUT =
       RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
 
   private static byte[] descriptors(String path) {
@@ -45,13 +47,12 @@ class LiveRoutesTest {
     registry.configuration("gateway").change(before -> Map.of("late", text)).join();
   }
 
-  /** Without a change of the file. */
   @Test
   @Tag("repeat")
-  void descriptor_in_a_registry_is_followed_unless_it_is_wrong(@TempDir Path directory)
+  void changed_registry_descriptor_is_applied_unless_it_is_invalid(@TempDir Path directory)
       throws Exception {
     try (EtcdNode etcd = EtcdNode.temporary();
-        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()), PATIENT);
+        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()), LONG_TIMEOUT);
         LiveRoutes routes =
             new LiveRoutes(new CompositeMeterRegistry(), List.of(), Duration.ofMillis(10))) {
       Path file =
@@ -65,7 +66,7 @@ class LiveRoutesTest {
       routes.change(GatewayFile.read(file));
       String unknown =
           "shop.Late: its paths are not known yet: registry:///gateway/late: no such entry";
-      // A registry that responds late is asked again.
+      // The lookup is retried if the registry responds late.
       await().untilAsserted(() -> assertThat(routes.get().lines()).containsExactly(unknown));
 
       put(registry, "/first");
@@ -82,7 +83,7 @@ class LiveRoutesTest {
                   assertThat(routes.get().lines())
                       .containsExactly("GET    /second → shop.Late.Get"));
       put(registry, "/{wrong");
-      for (int look = 0; look < 100; look++) {
+      for (int reload = 0; reload < 100; reload++) {
         routes.change(GatewayFile.read(file));
         assertThat(routes.get().lines()).containsExactly("GET    /second → shop.Late.Get");
       }
@@ -90,7 +91,7 @@ class LiveRoutesTest {
   }
 
   @Test
-  void descriptor_in_a_file_is_followed(@TempDir Path directory) throws Exception {
+  void changed_descriptor_file_is_applied(@TempDir Path directory) throws Exception {
     Path set = Files.write(directory.resolve("late.pb"), descriptors("/first"));
     Path file =
         Files.writeString(

@@ -88,10 +88,10 @@ class CompressionTest {
           gzip;q=2                   | false
           ''                         | false
           """)
-  void weights_of_accept_encoding_decide_and_every_response_varies(String accepted, boolean is)
+  void accept_encoding_weights_select_gzip_and_vary_is_always_set(String accepted, boolean expected)
       throws Exception {
     var response = server.send("GET /", json(), "accept-encoding", accepted);
-    assertThat(isCompressed(response)).isEqualTo(is);
+    assertThat(isCompressed(response)).isEqualTo(expected);
     assertThat(response.headers().allValues("vary")).containsExactly("accept-encoding");
   }
 
@@ -112,10 +112,10 @@ class CompressionTest {
           :status          | 206                       | false
           :status          | 404                       | true
           """)
-  void only_suitable_responses_are_compressed(String name, String value, boolean is)
+  void only_suitable_responses_are_compressed(String name, String value, boolean expected)
       throws Exception {
     assertThat(isCompressed(server.send("GET /", json(name, value), "accept-encoding", "gzip")))
-        .isEqualTo(is);
+        .isEqualTo(expected);
   }
 
   @Test
@@ -197,7 +197,7 @@ class CompressionTest {
   }
 
   @Test
-  void repeated_event_refers_to_the_previous_one() {
+  void repeated_event_is_compressed_against_the_previous_one() {
     String event =
         "data: {\"name\":\"items/tea\",\"left\":3,\"note\":\"keep away from light\"}\n\n";
     GzipEncoder encoder = new GzipEncoder();

@@ -179,7 +179,7 @@ class ObservationTest {
   }
 
   @Test
-  void line_and_metrics_have_route_and_version_and_no_value_breaks_the_line() throws Exception {
+  void log_and_metrics_include_route_and_version_and_log_values_are_escaped() throws Exception {
     String line =
         logged(
             "GET /a?b",
@@ -215,7 +215,7 @@ class ObservationTest {
   }
 
   @Test
-  void client_that_leaves_ends_the_span_without_an_error() throws Exception {
+  void client_disconnect_ends_the_span_without_an_error() throws Exception {
     assertThat(logged("GET /", exchange -> exchange.headers(Head.empty().status("200"), false)))
         .contains(" end=gone ");
     assertThat(span().getStatus().getStatusCode()).isEqualTo(StatusCode.UNSET);

@@ -25,68 +25,68 @@ class EndpointHealthTest {
           .toList();
   private final EndpointHealth first = all.getFirst();
 
-  private Visits.Choice<EndpointHealth> ask(EndpointHealth preferred) {
+  private Visits.Choice<EndpointHealth> pick(EndpointHealth preferred) {
     return new Visits(() -> isClientSlower).select(() -> preferred, all, each -> each);
   }
 
   private void fail(EndpointHealth endpoint, int times) {
     for (int i = 0; i < times; i++) {
-      ask(endpoint).visit().failed();
+      pick(endpoint).visit().failed();
     }
   }
 
-  private void pass(int seconds) {
+  private void advanceSeconds(int seconds) {
     nanos += TimeUnit.SECONDS.toNanos(seconds);
   }
 
   @Test
   void only_consecutive_failures_eject() {
     fail(first, 4);
-    ask(first).visit().succeeded();
+    pick(first).visit().succeeded();
     fail(first, 4);
-    assertThat(ask(first).endpoint()).isSameAs(first);
+    assertThat(pick(first).endpoint()).isSameAs(first);
     fail(first, 1);
-    assertThat(ask(first).endpoint()).isNotSameAs(first);
+    assertThat(pick(first).endpoint()).isNotSameAs(first);
   }
 
   @Test
   void the_last_endpoint_stays_and_its_recovery_lets_the_others_be_probed() {
     all.forEach(each -> fail(each, 5));
     assertThat(all).extracting(EndpointHealth::isEjected).containsExactly(true, true, false);
-    ask(all.getLast()).visit().succeeded();
-    assertThat(ask(first).endpoint()).isSameAs(first);
+    pick(all.getLast()).visit().succeeded();
+    assertThat(pick(first).endpoint()).isSameAs(first);
   }
 
   @Test
   void one_probe_at_a_time_follows_each_backoff() {
     fail(first, 5);
     for (int backoff : List.of(2, 4, 8, 8)) {
-      pass(backoff - 1);
-      assertThat(ask(first).endpoint()).isNotSameAs(first);
-      pass(1);
-      var probe = ask(first);
+      advanceSeconds(backoff - 1);
+      assertThat(pick(first).endpoint()).isNotSameAs(first);
+      advanceSeconds(1);
+      var probe = pick(first);
       assertThat(probe.endpoint()).isSameAs(first);
-      pass(29);
-      assertThat(ask(first).endpoint()).isNotSameAs(first);
+      advanceSeconds(29);
+      assertThat(pick(first).endpoint()).isNotSameAs(first);
       probe.visit().failed();
     }
-    pass(8);
-    ask(first).visit().succeeded();
+    advanceSeconds(8);
+    pick(first).visit().succeeded();
     assertThat(first.isEjected()).isFalse();
   }
 
   @Test
   void a_probe_that_never_ends_is_replaced() {
     fail(first, 5);
-    pass(2);
-    assertThat(ask(first).endpoint()).isSameAs(first);
-    pass(30);
-    assertThat(ask(first).endpoint()).isSameAs(first);
+    advanceSeconds(2);
+    assertThat(pick(first).endpoint()).isSameAs(first);
+    advanceSeconds(30);
+    assertThat(pick(first).endpoint()).isSameAs(first);
   }
 
   @Test
   void a_request_from_before_the_ejection_does_not_readmit() {
-    Visit early = ask(first).visit();
+    Visit early = pick(first).visit();
     fail(first, 5);
     early.succeeded();
     assertThat(first.isEjected()).isTrue();
@@ -101,11 +101,11 @@ class EndpointHealthTest {
   })
   void abandoned_requests_count_only_against_a_silent_endpoint(
       int seconds, boolean isSlowUpload, boolean servesOthers, boolean isEjected) {
-    List<Visit> waiting = Stream.generate(() -> ask(first).visit()).limit(5).toList();
-    pass(seconds);
+    List<Visit> waiting = Stream.generate(() -> pick(first).visit()).limit(5).toList();
+    advanceSeconds(seconds);
     isClientSlower = isSlowUpload;
     if (servesOthers) {
-      ask(first).visit().succeeded();
+      pick(first).visit().succeeded();
     }
     waiting.forEach(Visit::abandoned);
     assertThat(first.isEjected()).isEqualTo(isEjected);
@@ -125,7 +125,7 @@ class EndpointHealthTest {
   void only_four_of_many_simultaneous_timeouts_reach_the_routes_breaker() {
     List<Visits> requests = Stream.generate(() -> new Visits(() -> false)).limit(100).toList();
     requests.forEach(each -> each.select(() -> first, all, same -> same));
-    pass(4);
+    advanceSeconds(4);
     assertThat(requests.stream().map(Visits::classifyTimeout).filter(Objects::isNull)).hasSize(4);
   }
 }

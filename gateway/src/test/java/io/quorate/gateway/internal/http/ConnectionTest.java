@@ -30,7 +30,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The bytes that a connection sends for those that it gets, without a socket or a clock. */
+/**
+ * The wire-level behaviour of HTTP/1.1 and HTTP/2 connections, on an embedded channel.
+ */
 class ConnectionTest {
   private static final String GET = "GET / HTTP/1.1\r\nhost: a\r\n\r\n";
 
@@ -89,8 +91,10 @@ class ConnectionTest {
     return all;
   }
 
-  /** In one turn of the event loop. */
-  private void answer(Exchange exchange) {
+  /**
+   * Writes a complete response in a single event loop task.
+   */
+  private void sendResponse(Exchange exchange) {
     connection
         .eventLoop()
         .execute(
@@ -104,7 +108,7 @@ class ConnectionTest {
   void responses_and_rejections_have_a_date() {
     String date = "date: Sun, 02 Mar 2031 04:05:06 GMT\r\n";
     receive(GET.getBytes(US_ASCII));
-    answer(requests.getFirst());
+    sendResponse(requests.getFirst());
     assertThat(sent().toString(US_ASCII)).contains("200 OK", date);
 
     receive("GET / HTTP/1.1\r\n\r\n".getBytes(US_ASCII));
@@ -114,7 +118,7 @@ class ConnectionTest {
   @Test
   void head_over_http_1_ends_with_its_headers_and_cancels_an_endless_stream() {
     receive((GET.replace("GET", "HEAD").repeat(2) + GET).getBytes(US_ASCII));
-    answer(requests.getFirst());
+    sendResponse(requests.getFirst());
     assertThat(sent().toString(US_ASCII)).endsWith("GMT\r\n\r\n");
     assertThat(cancellations).isZero();
 
@@ -140,10 +144,10 @@ class ConnectionTest {
   }
 
   @Test
-  void answer_before_the_end_of_the_request_keeps_its_body() {
+  void early_response_keeps_its_body() {
     beginHttp2();
     receive(frame(HEADERS, END_OF_HEADERS, 1, REQUEST));
-    answer(requests.getFirst());
+    sendResponse(requests.getFirst());
 
     assertThat(Frame.all(sent()))
         .extracting(Frame::type)
@@ -151,7 +155,7 @@ class ConnectionTest {
   }
 
   @Test
-  void stream_that_waits_leaves_the_window_of_the_connection_open() {
+  void stalled_stream_does_not_exhaust_the_connection_window() {
     receive(PREFACE.getBytes(US_ASCII), frame(SETTINGS, 0, 0));
     byte[] data = frame(DATA, 0, 1, new byte[16_000]);
     receive(frame(HEADERS, END_OF_HEADERS, 1, REQUEST), data, data, data, data);
@@ -170,7 +174,7 @@ class ConnectionTest {
           frame(HEADERS, END_OF_STREAM_AND_HEADERS, stream, REQUEST),
           frame(RESET, 0, stream, new byte[] {0, 0, 0, 8}),
           frame(HEADERS, END_OF_STREAM_AND_HEADERS, stream + 2, REQUEST));
-      answer(requests.getLast());
+      sendResponse(requests.getLast());
       sent();
     }
 
@@ -178,7 +182,7 @@ class ConnectionTest {
   }
 
   @Test
-  void expired_deadlines_are_no_rapid_reset() {
+  void expired_deadlines_do_not_count_as_a_rapid_reset_attack() {
     ResetBudget budget = new ResetBudget(100);
     for (int i = 0; i < 10_000; i++) {
       budget.streamClosed(true, Duration.ofMillis(50).toNanos());
@@ -188,7 +192,7 @@ class ConnectionTest {
   }
 
   @Test
-  void drain_serves_the_stream_that_was_on_its_way() {
+  void drain_serves_an_http_2_stream_that_was_in_transit() {
     beginHttp2();
     connection.pipeline().fireUserEventTriggered(Drain.ANNOUNCE);
     List<Frame> announced = Frame.all(sent());
@@ -197,7 +201,7 @@ class ConnectionTest {
     receive(
         frame(HEADERS, END_OF_STREAM_AND_HEADERS, 1, REQUEST),
         frame(PING, 1, 0, ByteBufUtil.getBytes(announced.getLast().payload())));
-    answer(requests.getFirst());
+    sendResponse(requests.getFirst());
 
     List<Frame> last = Frame.all(sent());
     assertThat(last).extracting(Frame::type).containsExactly(GOAWAY, HEADERS, DATA);
@@ -206,21 +210,21 @@ class ConnectionTest {
   }
 
   @Test
-  void drain_serves_the_request_that_was_on_its_way() {
+  void drain_serves_an_http_1_request_that_was_in_transit() {
     connection.pipeline().fireUserEventTriggered(Drain.ANNOUNCE);
     receive(GET.getBytes(US_ASCII));
-    answer(requests.getFirst());
+    sendResponse(requests.getFirst());
 
     assertThat(sent().toString(US_ASCII)).contains("200 OK", "connection: close", "tea");
     assertThat(connection.isOpen()).isFalse();
   }
 
   @Test
-  void requests_that_wait_for_their_turn_stop_the_reading() {
+  void queued_pipelined_request_pauses_reading() {
     receive(GET.repeat(2).getBytes(US_ASCII));
     assertThat(connection.config().isAutoRead()).isFalse();
 
-    answer(requests.getFirst());
+    sendResponse(requests.getFirst());
     sent();
     assertThat(requests).hasSize(2);
     assertThat(connection.config().isAutoRead()).isTrue();

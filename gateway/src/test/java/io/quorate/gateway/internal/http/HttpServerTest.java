@@ -35,7 +35,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client that sends or reads too little, or too much, ends alone. */
+/**
+ * The server's protection against idle clients, clients that do not read, and rapid resets.
+ */
 @Timeout(300)
 class HttpServerTest {
 
@@ -107,7 +109,7 @@ class HttpServerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "PRI * HT", "GET / HTTP/1.1\r\nhost: a\r\n", PREFACE})
-  void connection_without_a_request_is_ended(String beginning) throws IOException {
+  void connection_without_a_request_is_closed(String beginning) throws IOException {
     try (HttpServer server = start(Duration.ofMillis(300));
         Socket client = connect(server)) {
       sendAndAwaitClose(client, beginning.getBytes(US_ASCII));
@@ -117,7 +119,7 @@ class HttpServerTest {
 
   @Test
   @Tag("repeat")
-  void client_of_http_1_that_reads_nothing_is_given_up() {
+  void response_is_cancelled_if_an_http_1_client_does_not_read() {
     ChannelHandler fullSocket =
         new ChannelOutboundHandlerAdapter() {
           @Override
@@ -129,7 +131,7 @@ class HttpServerTest {
 
   @Test
   @Tag("repeat")
-  void client_of_http_2_that_reads_nothing_is_given_up() {
+  void response_is_cancelled_if_an_http_2_client_does_not_read() {
     byte[] noWindow = {0, 4, 0, 0, 0, 0};
     assertCancelledWhenIdle(
         new EmbeddedChannel(),
@@ -167,7 +169,7 @@ class HttpServerTest {
 
   @Test
   @Tag("repeat")
-  void client_that_takes_requests_back_at_once_is_cut_off() throws IOException {
+  void rapid_reset_attack_closes_the_connection() throws IOException {
     // A single write, so that a delay of the client cannot make a reset look late.
     ByteArrayOutputStream frames = new ByteArrayOutputStream();
     frames.writeBytes(PREFACE.getBytes(US_ASCII));

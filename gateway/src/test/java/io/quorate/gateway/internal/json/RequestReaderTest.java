@@ -176,7 +176,7 @@ class RequestReaderTest {
   }
 
   @Test
-  void refusal_of_memory_ends_the_conversion() {
+  void denied_memory_reservation_aborts_the_conversion() {
     RequestReader reader =
         RequestReader.of(Struct.getDescriptor(), "*", List.of(), Oracle.SETTINGS);
     ByteString body = json("{'a':[" + "0,".repeat(100_000) + "0]}");
@@ -259,7 +259,7 @@ class RequestReaderTest {
   }
 
   @Test
-  void search_for_a_late_type_is_bounded() {
+  void lookahead_for_the_type_url_of_an_any_is_bounded() {
     assertThat(oracle.read(nestedAny(99, 5_000))).hasSizeGreaterThan(5_000);
     assertThat(oracle.read(nestedAny(8, 500_000))).hasSizeGreaterThan(500_000);
     assertThatThrownBy(() -> oracle.read(nestedAny(99, 500_000)))

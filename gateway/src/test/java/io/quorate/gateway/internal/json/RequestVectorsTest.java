@@ -19,15 +19,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Queries and bodies of other transcoders. */
+/**
+ * Checks query and body parsing against the test vectors of other transcoders.
+ */
 @Tag("integration")
 class RequestVectorsTest {
   private static final JsonSettings SETTINGS = JsonSettings.defaults();
 
   @Test
-  void queries_give_the_same_messages() throws Exception {
+  void queries_produce_the_expected_messages() throws Exception {
     Map<String, Descriptor> messages = Vectors.messages();
-    List<String> wrong = new ArrayList<>();
+    List<String> mismatches = new ArrayList<>();
     List<JsonNode> cases = Vectors.read("query.jsonl");
     for (JsonNode each : cases) {
       Descriptor type = requireNonNull(messages.get(each.get("message").asString()));
@@ -39,7 +41,7 @@ class RequestVectorsTest {
                       field.asString(), FieldPath.find(type, field.asString()).orElseThrow()));
       check(
           each,
-          wrong,
+          mismatches,
           () -> {
             RequestReader reader = new RequestReader(type, "", bound, SETTINGS, false);
             return List.of(
@@ -47,14 +49,14 @@ class RequestVectorsTest {
           },
           type);
     }
-    assertThat(wrong).isEmpty();
+    assertThat(mismatches).isEmpty();
     assertThat(cases).hasSizeGreaterThan(90);
   }
 
   @Test
-  void bodies_give_the_same_messages() throws Exception {
+  void bodies_produce_the_expected_messages() throws Exception {
     Map<String, Descriptor> messages = Vectors.messages();
-    List<String> wrong = new ArrayList<>();
+    List<String> mismatches = new ArrayList<>();
     List<JsonNode> cases = Vectors.read("bodies.jsonl");
     for (JsonNode each : cases) {
       Descriptor type = requireNonNull(messages.get(each.get("message").asString()));
@@ -65,9 +67,9 @@ class RequestVectorsTest {
         bound.put(field, FieldPath.find(type, field).orElseThrow());
         values.put(field, binding.get("value").asString());
       }
-      check(each, wrong, () -> read(each, type, bound, values), type);
+      check(each, mismatches, () -> read(each, type, bound, values), type);
     }
-    assertThat(wrong).isEmpty();
+    assertThat(mismatches).isEmpty();
     assertThat(cases).hasSizeGreaterThan(35);
   }
 
@@ -89,7 +91,7 @@ class RequestVectorsTest {
   }
 
   private static void check(
-      JsonNode each, List<String> wrong, Callable<List<byte[]>> read, Descriptor type)
+      JsonNode each, List<String> mismatches, Callable<List<byte[]>> read, Descriptor type)
       throws Exception {
     List<Message> expected = new ArrayList<>();
     JsonNode stated = each.get("expected");
@@ -106,11 +108,11 @@ class RequestVectorsTest {
         found.add(DynamicMessage.parseFrom(type, wire));
       }
       if (each.get("error").asBoolean() || !found.equals(expected)) {
-        wrong.add(each + " is " + found);
+        mismatches.add(each + " is " + found);
       }
     } catch (InvalidRequestException e) {
       if (!each.get("error").asBoolean()) {
-        wrong.add(each + " fails: " + e.getMessage());
+        mismatches.add(each + " fails: " + e.getMessage());
       }
     }
   }

@@ -14,13 +14,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Templates and paths of other transcoders. */
+/**
+ * Checks template parsing and path matching against the test vectors of other transcoders.
+ */
 @Tag("integration")
 class PathVectorsTest {
 
   @Test
-  void templates_are_read_as_others_read_them() throws IOException {
-    List<String> wrong = new ArrayList<>();
+  void templates_parse_as_in_the_test_vectors() throws IOException {
+    List<String> mismatches = new ArrayList<>();
     List<JsonNode> cases = Vectors.read("templates.jsonl");
     for (JsonNode each : cases) {
       PathTemplate found = parse(each.get("template").asString());
@@ -28,10 +30,10 @@ class PathVectorsTest {
           || (found != null
               && each.path("segments").isArray()
               && !found.equals(expected(each, found)))) {
-        wrong.add(each + " is " + found);
+        mismatches.add(each + " is " + found);
       }
     }
-    assertThat(wrong).isEmpty();
+    assertThat(mismatches).isEmpty();
     assertThat(cases).hasSizeGreaterThan(90);
   }
 
@@ -63,8 +65,8 @@ class PathVectorsTest {
   }
 
   @Test
-  void paths_find_the_same_rules_and_values() throws IOException {
-    List<String> wrong = new ArrayList<>();
+  void paths_match_the_expected_rules_and_variables() throws IOException {
+    List<String> mismatches = new ArrayList<>();
     List<JsonNode> cases = Vectors.read("paths.jsonl");
     for (JsonNode each : cases) {
       Map<String, String> expected = new HashMap<>();
@@ -83,10 +85,10 @@ class PathVectorsTest {
         expected.keySet().retainAll(found.keySet());
       }
       if (!found.equals(expected)) {
-        wrong.add(each + " is " + found);
+        mismatches.add(each + " is " + found);
       }
     }
-    assertThat(wrong).isEmpty();
+    assertThat(mismatches).isEmpty();
     assertThat(cases).hasSizeGreaterThan(200);
   }
 

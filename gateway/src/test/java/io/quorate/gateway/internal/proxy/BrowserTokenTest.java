@@ -89,7 +89,7 @@ class BrowserTokenTest {
           GET,  Cookie: token=other,                                      401
           GET,  Authorization: Bearer other,                              401
           """)
-  void cookie_counts_only_from_a_trusted_source(String method, String headers, int status)
+  void cookie_is_accepted_only_from_a_trusted_origin(String method, String headers, int status)
       throws Exception {
     assertThat(site.call(method + " /", "Cookie: xtoken=1; token=" + token, headers).status())
         .isEqualTo(status);

@@ -31,7 +31,9 @@ final class Http2Wire {
 
   private final Wire wire;
 
-  /** What may still be sent, on the connection and on the stream. */
+  /**
+   * The send windows of the connection and of the stream, in that order.
+   */
   private final int[] windows = {65_535, 65_535};
 
   Http2Wire(Wire wire) throws IOException {

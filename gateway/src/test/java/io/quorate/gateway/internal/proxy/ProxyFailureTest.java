@@ -49,7 +49,7 @@ class ProxyFailureTest {
   }
 
   @Test
-  void endpoints_take_turns_on_pooled_connections() throws Exception {
+  void requests_use_round_robin_over_pooled_connections() throws Exception {
     site.route("to: [$A, $B]");
     Wire client = site.connect();
     StringBuilder served = new StringBuilder();
@@ -87,7 +87,7 @@ class ProxyFailureTest {
   }
 
   @Test
-  void endpoint_that_is_back_rejoins_the_others() throws Exception {
+  void recovered_endpoint_is_readmitted() throws Exception {
     int port = Ports.reserve();
     site.route("to: ['http://127.0.0.1:%d', $A]".formatted(port));
     Wire client = site.connect();

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which route and rule a request gets, however it is spelled. */
+/**
+ * Selection of HTTP routes and rules, including alternative spellings of hosts and paths.
+ */
 @Timeout(300)
 class ProxyRoutingTest {
   private Site site;
@@ -139,7 +141,7 @@ class ProxyRoutingTest {
   }
 
   @Test
-  void unusual_paths_that_avoid_no_rule_are_forwarded_as_they_are() throws Exception {
+  void unusual_paths_that_bypass_no_rule_are_forwarded_unchanged() throws Exception {
     site.configure(PROTECTED);
     for (String path :
         List.of(
@@ -157,7 +159,7 @@ class ProxyRoutingTest {
   }
 
   @Test
-  void no_spelling_avoids_a_rule_or_borrows_a_public_one() throws Exception {
+  void alternative_spellings_cannot_bypass_access_rules() throws Exception {
     site.configure(PROTECTED);
     for (String path :
         List.of(
@@ -273,7 +275,7 @@ class ProxyRoutingTest {
   }
 
   @Test
-  void canary_gets_its_header_and_a_stable_share_of_users() throws Exception {
+  void canary_is_selected_by_header_and_by_sticky_percentage() throws Exception {
     site.route("to: $A, canary: {to: [$B], percent: 30, by: x-user, header: x-beta=yes}");
     Wire client = site.connect();
     int onCanary = 0;

@@ -48,7 +48,7 @@ class ProxyStreamTest {
   private static final String SWITCHING = "HTTP/1.1 101 X|Connection: Upgrade|Upgrade: websocket|";
 
   @Test
-  void parts_of_both_bodies_pass_before_either_ends() throws Exception {
+  void request_and_response_bodies_stream_concurrently() throws Exception {
     site.route("to: $A");
     site.a.readsBodies = false;
     site.a.script =
@@ -68,7 +68,7 @@ class ProxyStreamTest {
   }
 
   @Test
-  void bodies_beyond_all_buffers_arrive_intact() throws Exception {
+  void bodies_larger_than_the_buffers_arrive_intact() throws Exception {
     site.route("to: $A");
     site.a.script = (request, wire) -> wire.respond(200, request.body());
     String body =
@@ -195,7 +195,7 @@ class ProxyStreamTest {
   }
 
   @Test
-  void client_that_leaves_closes_the_upstream_connection() throws Exception {
+  void client_disconnect_closes_the_upstream_connection() throws Exception {
     site.route("to: $A");
     site.a.script = (request, wire) -> wire.send("HTTP/1.1 200 OK|Transfer-Encoding: chunked||");
     Wire client = site.connect().send(Site.head("GET /"));

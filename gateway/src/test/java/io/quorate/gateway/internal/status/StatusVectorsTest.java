@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Timeouts and status codes of other transcoders. */
+/**
+ * Checks timeout parsing and status mapping against the test vectors of other transcoders.
+ */
 @Tag("integration")
 class StatusVectorsTest {
 
@@ -26,10 +28,10 @@ class StatusVectorsTest {
   }
 
   @Test
-  void timeouts_are_read_as_others_read_them() throws IOException {
+  void timeouts_parse_as_in_the_test_vectors() throws IOException {
     for (JsonNode each : Vectors.read("timeouts.jsonl")) {
       if (each.path("write").asBoolean(false)) {
-        continue; // gRPC writes the header.
+        continue; // The gateway only parses the header; grpc-java formats it.
       }
       String header = each.get("header").asString("");
       if (each.get("error").asBoolean()) {

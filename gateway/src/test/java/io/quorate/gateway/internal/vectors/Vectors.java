@@ -17,10 +17,14 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Cases from the tests of other transcoders. */
+/**
+ * Loads test vectors that were extracted from the test suites of other transcoders.
+ */
 public final class Vectors {
-  /** Where they disagree: what we do. */
-  private static final Map<String, Object> OURS =
+  /**
+   * This gateway's behaviour for each option on which transcoders differ.
+   */
+  private static final Map<String, Object> GATEWAY_OPTIONS =
       Map.ofEntries(
           Map.entry("literal_after_double_star", false),
           Map.entry("star_after_double_star", false),
@@ -70,11 +74,13 @@ public final class Vectors {
 
   private Vectors() {}
 
-  /** The cases of a file whose options are ours; without the file the test is skipped. */
+  /**
+   * Returns the cases that apply to this gateway's options. Skips the test if the file is missing.
+   */
   public static List<JsonNode> read(String name) throws IOException {
     return Files.readAllLines(file(name)).stream()
         .map(line -> JsonMapper.shared().readTree(line))
-        .filter(each -> options(each).entrySet().stream().allMatch(Vectors::isOurs))
+        .filter(each -> options(each).entrySet().stream().allMatch(Vectors::matchesGateway))
         .toList();
   }
 
@@ -93,8 +99,8 @@ public final class Vectors {
             Map.class);
   }
 
-  private static boolean isOurs(Map.Entry<?, ?> option) {
-    Object ours = OURS.get(option.getKey());
+  private static boolean matchesGateway(Map.Entry<?, ?> option) {
+    Object ours = GATEWAY_OPTIONS.get(option.getKey());
     if (ours == null) {
       throw new IllegalStateException(
           "option: " + option.getKey() + " (expected: a choice of ours)");
@@ -102,7 +108,9 @@ public final class Vectors {
     return ours.equals(option.getValue());
   }
 
-  /** The messages that the cases name; without the vectors the test is skipped. */
+  /**
+   * Returns the message types that the cases use. Skips the test if the vectors are missing.
+   */
   public static Map<String, Descriptor> messages()
       throws IOException, DescriptorValidationException {
     Path unused = file("protos"); // The build compiles the descriptors from these.

@@ -1,4 +1,6 @@
-/** The tests of other transcoders, run on ours. */
+/**
+ * Support for running the test vectors of other transcoders against the gateway.
+ */
 @NullMarked
 package io.quorate.gateway.internal.vectors;
 

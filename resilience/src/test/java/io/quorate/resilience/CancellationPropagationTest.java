@@ -32,41 +32,47 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real servers whose callers do not wait for an answer any more. */
+/**
+ * Deadlines and cancellation propagate through real gRPC servers and interrupt their handlers.
+ */
 @Timeout(300)
 @Tag("repeat")
-class NobodyWaitsTest {
+class CancellationPropagationTest {
   private static final MethodDescriptor<String, String> FIND = TextMethod.unary("Stock/Find", true);
   private static final int CALLS = 100;
 
   private final Policy policy =
       Policy.of("stock", PolicyConfig.parse("timeout=1h, attempts=1, limitMin=1000"));
 
-  /** Three servers: each asks the next one, and the last one never answers. */
+  /**
+   * A chain of three servers. Each calls the next one, and the last never responds.
+   */
   private final class Chain implements AutoCloseable {
-    /** By request, what each server had left. */
+    /**
+     * For each request, the nanoseconds until its deadline as seen by each server.
+     */
     final Map<String, long[]> remaining = new ConcurrentHashMap<>();
 
     final Semaphore arrived = new Semaphore(0);
     final Semaphore interrupted = new Semaphore(0);
     final AtomicInteger finished = new AtomicInteger();
     final TestServer third = server(2, request -> never());
-    final TestServer second = server(1, TestServer.asking(third.channel(policy), FIND));
-    final TestServer first = server(0, TestServer.asking(second.channel(policy), FIND));
+    final TestServer second = server(1, TestServer.forwardTo(third.channel(policy), FIND));
+    final TestServer first = server(0, TestServer.forwardTo(second.channel(policy), FIND));
 
     Chain() throws IOException {}
 
-    private TestServer server(int place, TestServer.Handler work) throws IOException {
-      return TestServer.answering(
+    private TestServer server(int index, TestServer.Handler work) throws IOException {
+      return TestServer.unary(
           FIND,
           request -> {
             Deadline until = Context.current().getDeadline();
-            remaining.computeIfAbsent(request, any -> new long[3])[place] =
+            remaining.computeIfAbsent(request, any -> new long[3])[index] =
                 until == null ? 0 : until.timeRemaining(TimeUnit.NANOSECONDS);
             try {
-              String answer = work.answer(request);
+              String response = work.handle(request);
               finished.incrementAndGet();
-              return answer;
+              return response;
             } finally {
               interrupted.release();
             }
@@ -94,9 +100,11 @@ class NobodyWaitsTest {
     }
   }
 
-  /** Each server has less time than the one before. */
+  /**
+   * The remaining time must also decrease from each server to the next.
+   */
   @Test
-  void work_stops_when_the_time_is_up() throws Exception {
+  void handlers_are_interrupted_when_the_deadline_expires() throws Exception {
     ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
     try (Chain chain = new Chain();
         CancellableContext caller =
@@ -121,9 +129,11 @@ class NobodyWaitsTest {
     }
   }
 
-  /** Nothing but the end of the connection tells the servers. */
+  /**
+   * The client sets no deadline, so only the closed connection triggers the cancellation.
+   */
   @Test
-  void work_stops_when_the_caller_has_gone() throws Exception {
+  void handlers_are_interrupted_when_the_client_disconnects() throws Exception {
     try (Chain chain = new Chain()) {
       ManagedChannel channel = chain.first.channel();
       begin(channel, CallOptions.DEFAULT);
@@ -134,14 +144,16 @@ class NobodyWaitsTest {
     }
   }
 
-  /** The server has two threads, which gRPC needs as well to say that a call was cancelled. */
+  /**
+   * The handlers occupy both executor threads, which gRPC also needs to deliver a cancellation.
+   */
   @Test
-  void work_stops_although_all_threads_of_the_server_are_busy() throws Exception {
+  void handlers_are_interrupted_even_if_all_server_threads_are_busy() throws Exception {
     Semaphore arrived = new Semaphore(0);
     Semaphore interrupted = new Semaphore(0);
     ExecutorService two = Executors.newFixedThreadPool(2);
     try (TestServer server =
-        TestServer.answering(
+        TestServer.unary(
             FIND,
             request -> {
               arrived.release();
@@ -171,7 +183,7 @@ class NobodyWaitsTest {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER), timeout);
     try (TestServer server =
-        TestServer.answering(
+        TestServer.unary(
             FIND,
             request -> "" + Context.current().getDeadline().timeRemaining(TimeUnit.HOURS),
             builder -> limit.set(ServerLimit.protect(builder, "stock", 1, 1)))) {
@@ -186,16 +198,17 @@ class NobodyWaitsTest {
     }
   }
 
-  /** The longest time that the protocol allows has eight digits. */
+  /**
+   * The {@code grpc-timeout} header allows at most eight digits.
+   */
   @Test
-  void a_long_time_is_kept() throws Exception {
+  void an_eight_digit_timeout_is_preserved() throws Exception {
     assertThat(Long.parseLong(call("99999999S"))).isEqualTo(99_999_999 / 3_600);
   }
 
-  /** What is no time, or a very short one. */
   @ParameterizedTest
   @ValueSource(strings = {"1n", "0S", "-1S", "1", "S", "1x", "one", "999999999S"})
-  void a_call_without_a_valid_time_leaves_its_place(String timeout) {
+  void a_call_with_a_malformed_or_expired_timeout_leaks_no_permit(String timeout) {
     assertThatThrownBy(() -> call(timeout)).isInstanceOf(io.grpc.StatusRuntimeException.class);
   }
 }

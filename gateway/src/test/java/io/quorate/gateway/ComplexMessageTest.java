@@ -34,19 +34,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Messages that are nested, hold other types, or are no JSON. */
+/**
+ * Transcoding of nested messages, {@code Any} fields and raw {@code HttpBody} streams.
+ */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class ArchiveTest {
+class ComplexMessageTest {
   private final HttpClient client = HttpClient.newHttpClient();
   private Server server;
   private ManagedChannel channel;
   private Gateway gateway;
 
-  /** Answers with what it gets, unless that asks for a failure. */
+  /**
+   * Echoes each request, except for special names and content types that trigger an error.
+   */
   private static final class Archive extends ArchiveGrpc.ArchiveImplBase {
     @Override
-    public void store(Folder folder, StreamObserver<Folder> answer) {
+    public void store(Folder folder, StreamObserver<Folder> response) {
       StatusRuntimeException full =
           StatusProto.toStatusRuntimeException(
               com.google.rpc.Status.newBuilder()
@@ -54,17 +58,17 @@ class ArchiveTest {
                   .addDetails(Any.pack(folder))
                   .build());
       switch (folder.getName()) {
-        case "full" -> answer.onError(full);
-        case "forwarded" -> answer.onError(Status.NOT_FOUND.asException(full.getTrailers()));
+        case "full" -> response.onError(full);
+        case "forwarded" -> response.onError(Status.NOT_FOUND.asException(full.getTrailers()));
         default -> {
-          answer.onNext(folder);
-          answer.onCompleted();
+          response.onNext(folder);
+          response.onCompleted();
         }
       }
     }
 
     @Override
-    public StreamObserver<HttpBody> copy(StreamObserver<HttpBody> answer) {
+    public StreamObserver<HttpBody> copy(StreamObserver<HttpBody> response) {
       List<HttpBody> parts = new ArrayList<>();
       return new StreamObserver<>() {
         @Override
@@ -73,15 +77,15 @@ class ArchiveTest {
         }
 
         @Override
-        public void onError(Throwable gone) {}
+        public void onError(Throwable error) {}
 
         @Override
         public void onCompleted() {
-          parts.forEach(answer::onNext);
+          parts.forEach(response::onNext);
           if (parts.getFirst().getContentType().equals("x/broken")) {
-            answer.onError(Status.DATA_LOSS.asException());
+            response.onError(Status.DATA_LOSS.asException());
           } else {
-            answer.onCompleted();
+            response.onCompleted();
           }
         }
       };
@@ -136,19 +140,19 @@ class ArchiveTest {
   }
 
   @Test
-  void details_of_another_error_are_left_out() throws Exception {
+  void error_details_with_a_mismatched_status_code_are_omitted() throws Exception {
     assertThat(store("{'name': 'forwarded'}").body()).isEqualTo("{\"code\":5}");
   }
 
   @Test
-  void wrong_field_in_a_list_is_named_with_its_index() throws Exception {
+  void invalid_field_in_a_list_is_reported_with_its_index() throws Exception {
     assertThat(store("{'parent': {'children': [{}, {'name': 'a', 'bytes': -1}]}}").body())
         .contains("\"field\":\"parent.children[1].bytes\"");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"bytes", "share", "files", "age"})
-  void huge_number_is_refused_in_few_words(String field) throws Exception {
+  void huge_number_is_rejected_with_a_short_error(String field) throws Exception {
     for (String number :
         List.of("1e536870000", "'1e536870000'", "'" + "9".repeat(4_000_000) + "'")) {
       HttpResponse<String> refused = store("{'" + field + "': " + number + "}");
@@ -164,7 +168,7 @@ class ArchiveTest {
   }
 
   @Test
-  void streamed_file_goes_through_as_it_is() throws Exception {
+  void streamed_file_is_forwarded_unchanged() throws Exception {
     String file = "a,b\n".repeat(1_500_000);
     HttpResponse<String> copy = post("/files", "text/csv", file);
     assertThat(copy.headers().firstValue("content-type")).hasValue("text/csv");
@@ -172,12 +176,12 @@ class ArchiveTest {
   }
 
   @Test
-  void file_that_fails_does_not_look_complete() {
+  void failed_file_stream_aborts_the_response() {
     assertThatThrownBy(() -> post("/files", "x/broken", "half")).isInstanceOf(IOException.class);
   }
 
   @Test
-  void description_keeps_the_rules_of_open_api() throws Exception {
+  void openapi_document_has_unique_operations_and_raw_body_types() throws Exception {
     JsonNode paths = JsonMapper.shared().readTree(get("/docs/openapi.json").body()).get("paths");
     assertThat(paths.findValues("operationId")).hasSize(3).doesNotHaveDuplicates();
     assertThat(paths.get("/folders").propertyNames()).containsExactly("post", "get");

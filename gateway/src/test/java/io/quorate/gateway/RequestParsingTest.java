@@ -15,10 +15,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a client sends stays text: it never becomes a path or a header of another meaning. */
+/**
+ * Parsing of raw HTTP/1.1 requests: path escapes, headers, size limits and framing.
+ */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class RequestTextTest {
+class RequestParsingTest {
   private Shop shop;
 
   @BeforeAll
@@ -46,8 +48,8 @@ class RequestTextTest {
 
   @Test
   void query_does_not_replace_a_variable_of_the_path() throws Exception {
-    HttpResponse<String> answer = shop.get("/v1/items/100?name=items/9999");
-    assertThat(answer.body()).contains("items/100");
+    HttpResponse<String> response = shop.get("/v1/items/100?name=items/9999");
+    assertThat(response.body()).contains("items/100");
   }
 
   @ParameterizedTest
@@ -66,7 +68,7 @@ class RequestTextTest {
         "http://x/v1/items/a   | 200 | items/a",
         "*                     | 404 | no such path"
       })
-  void path_means_what_it_says(String path, int status, String text) throws IOException {
+  void path_is_matched_without_normalization_and_rejected_if_invalid(String path, int status, String text) throws IOException {
     assertThat(get(path)).startsWith("HTTP/1.1 " + status + " ").contains(text);
   }
 
@@ -78,7 +80,7 @@ class RequestTextTest {
 
   @Test
   void headers_reach_the_service_and_come_back() throws IOException {
-    String answer =
+    String response =
         raw(
             "GET /v1/items/a HTTP/1.1",
             "host: shop",
@@ -89,7 +91,7 @@ class RequestTextTest {
             "x-bytes-bin: AAEC",
             "grpc-previous-rpc-attempts: 9",
             "quorate-importance: CRITICAL");
-    assertThat(answer)
+    assertThat(response)
         .contains("x-twice: a", "x-twice: b", "x-bytes-bin: AAEC")
         .doesNotContain("x-hop", "grpc-previous", "quorate-importance");
   }
@@ -100,7 +102,7 @@ class RequestTextTest {
   }
 
   @Test
-  void head_has_the_headers_of_get_alone() throws IOException {
+  void head_returns_the_headers_of_get_without_a_body() throws IOException {
     assertThat(raw("HEAD /v1/items/a HTTP/1.1", "host: shop", "connection: close"))
         .startsWith("HTTP/1.1 200 ")
         .contains("content-length: 27")
@@ -113,7 +115,9 @@ class RequestTextTest {
     assertThat(raw("GET /v1/items/a HTTP/1.1", header)).startsWith("HTTP/1.1 431 ");
   }
 
-  /** RFC 9112 §6.3: who reads the length in another way sees another request. */
+  /**
+   * Conflicting lengths would allow request smuggling (RFC 9112 §6.3).
+   */
   @Test
   void request_with_two_lengths_is_refused() throws IOException {
     assertThat(

@@ -46,10 +46,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Who may call, and how often. */
+/**
+ * Authentication by token and API key, rate limiting, and trusted proxies.
+ */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class GuardTest {
+class AccessControlTest {
   private static final String ISSUER = "https://login.example";
 
   private final HttpClient client = HttpClient.newHttpClient();
@@ -140,42 +142,44 @@ class GuardTest {
     return client.send(request.build(), BodyHandlers.ofString());
   }
 
-  private static String seen(HttpResponse<?> answer, String header) {
-    return answer.headers().firstValue("seen-" + header).orElse("");
+  private static String seen(HttpResponse<?> response, String header) {
+    return response.headers().firstValue("seen-" + header).orElse("");
   }
 
   @Test
-  void token_names_the_caller() throws Exception {
+  void token_identifies_the_caller() throws Exception {
     try (Gateway gateway = Shop.start(write(tokens("keys.json"), ""))) {
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           get(gateway, "Authorization", "bearer " + sign(key, claims().build()));
-      assertThat(answer.statusCode()).isEqualTo(200);
-      assertThat(seen(answer, "quorate-caller")).isEqualTo("token:ann");
-      assertThat(seen(answer, "authorization")).startsWith("bearer ey");
+      assertThat(response.statusCode()).isEqualTo(200);
+      assertThat(seen(response, "quorate-caller")).isEqualTo("token:ann");
+      assertThat(seen(response, "authorization")).startsWith("bearer ey");
 
-      HttpResponse<String> nobody = get(gateway);
-      assertThat(nobody.statusCode()).isEqualTo(401);
-      assertThat(nobody.headers().firstValue("www-authenticate")).hasValue("Bearer");
-      assertThat(nobody.body())
+      HttpResponse<String> anonymous = get(gateway);
+      assertThat(anonymous.statusCode()).isEqualTo(401);
+      assertThat(anonymous.headers().firstValue("www-authenticate")).hasValue("Bearer");
+      assertThat(anonymous.body())
           .isEqualTo(
               "{\"code\":16,\"message\":\"caller: not known"
                   + " (expected: authorization: Bearer TOKEN)\"}");
     }
   }
 
-  /** Else the service could read another token than the gateway. */
+  /**
+   * Otherwise the service could read a token that the gateway has not verified.
+   */
   @Test
-  void only_the_token_that_was_checked_goes_on() throws Exception {
+  void only_the_verified_token_is_forwarded() throws Exception {
     try (Gateway gateway = Shop.start(write(tokens("keys.json"), ""))) {
       String forged = "Bearer " + sign(other, claims().subject("boss").build());
       String good = "Bearer " + sign(key, claims().build());
-      HttpResponse<String> answer = get(gateway, "Authorization", forged, "Authorization", good);
-      assertThat(answer.statusCode()).isEqualTo(200);
-      assertThat(answer.headers().allValues("authorization")).containsExactly(good);
+      HttpResponse<String> response = get(gateway, "Authorization", forged, "Authorization", good);
+      assertThat(response.statusCode()).isEqualTo(200);
+      assertThat(response.headers().allValues("authorization")).containsExactly(good);
     }
   }
 
-  private List<String> bad() throws Exception {
+  private List<String> invalidTokens() throws Exception {
     Date past = Date.from(Instant.now().minusSeconds(120));
     JWTClaimsSet good = claims().build();
     return List.of(
@@ -186,7 +190,7 @@ class GuardTest {
         sign(key, claims().audience("bank").build()),
         sign(key, claims().subject(null).build()),
         sign(new RSASSASigner(other), JWSAlgorithm.RS256, "first", good),
-        // The public key is known to all: it must not count as a secret of both sides.
+        // Algorithm confusion: the public key must not be accepted as an HMAC secret.
         sign(
             new MACSigner(key.toPublicJWK().toJSONString().getBytes(UTF_8)),
             JWSAlgorithm.HS256,
@@ -199,18 +203,18 @@ class GuardTest {
   }
 
   @Test
-  void token_that_does_not_count_is_refused() throws Exception {
+  void invalid_token_is_rejected() throws Exception {
     try (Gateway gateway = Shop.start(write(tokens("keys.json"), ""))) {
-      for (String token : bad()) {
-        HttpResponse<String> answer = get(gateway, "Authorization", "Bearer " + token);
-        assertThat(answer.statusCode()).as(token).isEqualTo(401);
+      for (String token : invalidTokens()) {
+        HttpResponse<String> response = get(gateway, "Authorization", "Bearer " + token);
+        assertThat(response.statusCode()).as(token).isEqualTo(401);
       }
       assertThat(get(gateway, "Authorization", "Basic YTpi").statusCode()).isEqualTo(401);
     }
   }
 
   @Test
-  void body_waits_for_the_caller() throws Exception {
+  void body_is_buffered_until_the_token_is_verified() throws Exception {
     try (Gateway gateway = Shop.start(write(tokens("keys.json"), ""))) {
       String note = "x".repeat(1 << 20);
       URI uri = URI.create("http://127.0.0.1:" + gateway.address().getPort() + "/v1/items");
@@ -226,10 +230,9 @@ class GuardTest {
     }
   }
 
-  /** Keys behind a URL change without a restart. */
   @Test
   @Tag("repeat")
-  void new_key_of_the_issuer_is_asked_for() throws Exception {
+  void rotated_issuer_key_is_fetched_without_a_restart() throws Exception {
     // The port is reserved because the gateway connects to it after the issuer has stopped.
     HttpServer issuer =
         HttpServer.create(
@@ -261,13 +264,13 @@ class GuardTest {
   }
 
   @Test
-  void key_names_the_caller_and_stays_here() throws Exception {
+  void api_key_identifies_the_caller_and_is_not_forwarded() throws Exception {
     try (Gateway gateway = Shop.start(write(keys("store", "press"), "importance: critical"))) {
-      HttpResponse<String> answer = get(gateway, "X-Api-Key", "secret of press");
-      assertThat(answer.statusCode()).isEqualTo(200);
-      assertThat(seen(answer, "quorate-caller")).isEqualTo("key:press");
-      assertThat(seen(answer, "quorate-importance")).isEqualTo("critical");
-      assertThat(seen(answer, "x-api-key")).isEmpty();
+      HttpResponse<String> response = get(gateway, "X-Api-Key", "secret of press");
+      assertThat(response.statusCode()).isEqualTo(200);
+      assertThat(seen(response, "quorate-caller")).isEqualTo("key:press");
+      assertThat(seen(response, "quorate-importance")).isEqualTo("critical");
+      assertThat(seen(response, "x-api-key")).isEmpty();
       assertThat(get(gateway, "X-Api-Key", "press").statusCode()).isEqualTo(401);
       assertThat(get(gateway).body()).contains("(expected: x-api-key)");
 
@@ -277,7 +280,7 @@ class GuardTest {
   }
 
   @Test
-  void each_caller_has_a_limit() throws Exception {
+  void rate_limit_applies_per_caller() throws Exception {
     try (Gateway gateway = Shop.start(write(keys("store", "press"), "limit: 2/h"))) {
       long begun = System.nanoTime();
       for (int call = 0; call < 2; call++) {
@@ -291,16 +294,16 @@ class GuardTest {
           .isBetween(1800 - passed, 1800L);
       assertThat(get(gateway, "X-Api-Key", "secret of press").statusCode()).isEqualTo(200);
 
-      // A change of something else does not give new calls.
+      // Reloading an unrelated setting does not refill the token bucket.
       gateway.reload(write(keys("store", "press") + "docs: /docs", "limit: 2/h"));
       assertThat(get(gateway, "X-Api-Key", "secret of store").statusCode()).isEqualTo(429);
     }
   }
 
   @Test
-  void client_cannot_say_who_it_is() throws Exception {
+  void client_cannot_spoof_identity_headers() throws Exception {
     try (Gateway gateway = Shop.start(write("", "limit: 1/h"))) {
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           get(
               gateway,
               "quorate-caller",
@@ -317,7 +320,7 @@ class GuardTest {
               "10.1.1.1",
               "traceparent",
               "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01");
-      assertThat(answer.headers().map().keySet())
+      assertThat(response.headers().map().keySet())
           .contains("seen-traceparent")
           .doesNotContain(
               "seen-quorate-caller",
@@ -325,7 +328,7 @@ class GuardTest {
               "seen-tx-id",
               "seen-x-forwarded-for",
               "seen-x-real-ip");
-      assertThat(seen(answer, "forwarded")).isEqualTo("for=127.0.0.1");
+      assertThat(seen(response, "forwarded")).isEqualTo("for=127.0.0.1");
       assertThat(get(gateway, "forwarded", "for=10.1.1.2").statusCode()).isEqualTo(429);
     }
   }
@@ -349,11 +352,11 @@ class GuardTest {
         "x-forwarded-for | 2001:db8::1                             | for=\"[2001:db8::1]\"",
         "x-forwarded-for | ''                                      | for=127.0.0.1",
       })
-  void proxy_says_where_its_client_is(String header, String said, String seen) throws Exception {
+  void trusted_proxy_reports_the_client_address(String header, String sent, String seen) throws Exception {
     String proxies = "proxies: {addresses: 127.0.0.0/8, header: %s}".formatted(header);
     try (Gateway gateway = Shop.start(write(proxies, ""))) {
       String ignored = header.equals("forwarded") ? "x-forwarded-for" : "forwarded";
-      assertThat(seen(get(gateway, header, said, ignored, "8.8.8.8"), "forwarded")).isEqualTo(seen);
+      assertThat(seen(get(gateway, header, sent, ignored, "8.8.8.8"), "forwarded")).isEqualTo(seen);
     }
   }
 
@@ -377,7 +380,7 @@ class GuardTest {
         "'' | 'public: perhaps' | services[0].public: \"perhaps\" (expected: true or false)",
         "'' | 'importance: high' | services[0].importance: \"high\" (expected: critical",
       })
-  void wrong_guard_is_refused(String callers, String service, String message) throws Exception {
+  void invalid_access_or_limit_setting_is_rejected(String callers, String service, String message) throws Exception {
     write(callers, service);
     assertThatThrownBy(() -> Gateway.start(file).close())
         .isInstanceOf(GatewayConfigException.class)
@@ -386,7 +389,7 @@ class GuardTest {
   }
 
   @Test
-  void client_that_is_no_proxy_cannot_say_where_it_is() throws Exception {
+  void forwarded_header_from_an_untrusted_peer_is_ignored() throws Exception {
     try (Gateway gateway =
         Shop.start(write("proxies: {addresses: 10.0.0.0/8, header: forwarded}", ""))) {
       assertThat(seen(get(gateway, "forwarded", "for=9.9.9.9"), "forwarded"))
