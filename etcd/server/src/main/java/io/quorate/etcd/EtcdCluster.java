@@ -43,33 +43,33 @@ public final class EtcdCluster implements AutoCloseable {
   /** The maximum number of nodes in a cluster. */
   public static final int NODES_MAX = 7;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
   private static final long POLL_NANOS = 1_000_000;
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
   private record Link(int one, int other) {}
 
   private final LocalNetwork network = new LocalNetwork();
-  private final List<MemberSpec> places = new ArrayList<>();
+  private final List<MemberSpec> specs = new ArrayList<>();
   private final List<@Nullable EtcdMember> members = new ArrayList<>();
   private final List<Integer> ports = new ArrayList<>();
   private final Set<Link> cut = new HashSet<>();
   private final Set<Integer> paused = new HashSet<>();
-  private final Runnable afterwards;
+  private final Runnable cleanup;
 
-  private EtcdCluster(int nodes, Path directory, boolean isDurable, Runnable afterwards)
+  private EtcdCluster(int nodes, Path directory, boolean isDurable, Runnable cleanup)
       throws IOException {
     if (nodes < 1 || nodes > NODES_MAX) {
       throw new IllegalArgumentException("nodes: %d (expected: 1..%d)".formatted(nodes, NODES_MAX));
     }
-    this.afterwards = afterwards;
+    this.cleanup = cleanup;
     HeapShare heap = new HeapShare(nodes);
     try {
       for (int node = 1; node <= nodes; node++) {
-        Path its = directory.resolve("node" + node);
-        MemberSpec place = new MemberSpec(node, nodes, its, isDurable, network, heap);
-        EtcdMember member = place.start(0);
-        places.add(place);
+        Path nodeDirectory = directory.resolve("node" + node);
+        MemberSpec spec = new MemberSpec(node, nodes, nodeDirectory, isDurable, network, heap);
+        EtcdMember member = spec.start(0);
+        specs.add(spec);
         members.add(member);
         ports.add(member.server().port());
       }
@@ -142,27 +142,29 @@ public final class EtcdCluster implements AutoCloseable {
    * @throws IllegalStateException if there is no leader after 10 s
    */
   public int leader() {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + LEADER_TIMEOUT.toNanos();
     while (System.nanoTime() - end < 0) {
       for (int node = 1; node <= members.size(); node++) {
         EtcdMember member = members.get(node - 1);
-        if (member != null && !paused.contains(node) && leads(member)) {
+        if (member != null && !paused.contains(node) && isConfirmedLeader(member)) {
           return node;
         }
       }
       LockSupport.parkNanos(POLL_NANOS);
     }
-    throw new IllegalStateException("no leader was elected within %s".formatted(PATIENCE));
+    throw new IllegalStateException("no leader was elected within %s".formatted(LEADER_TIMEOUT));
   }
 
-  /** Whether a majority confirms it now. */
-  private static boolean leads(EtcdMember member) {
+  /**
+   * Returns whether the member is the leader, as confirmed by a linearizable read.
+   */
+  private static boolean isConfirmedLeader(EtcdMember member) {
     if (member.node().role().leader() != member.node().self()) {
       return false;
     }
     try {
       return member.node().read(() -> true).orTimeout(1, SECONDS).join();
-    } catch (RuntimeException notAnyMore) {
+    } catch (RuntimeException unconfirmed) {
       return false;
     }
   }
@@ -177,8 +179,8 @@ public final class EtcdCluster implements AutoCloseable {
     network.isolate(node);
     paused.remove(node);
     members.set(node - 1, null);
-    places.get(node - 1).stop(member);
-    connect();
+    specs.get(node - 1).stop(member);
+    applyNetworkFaults();
   }
 
   /**
@@ -191,7 +193,7 @@ public final class EtcdCluster implements AutoCloseable {
     if (members.get(index(node)) != null) {
       throw new IllegalStateException("node: %d is running (expected: killed)".formatted(node));
     }
-    members.set(node - 1, places.get(node - 1).start(port(node)));
+    members.set(node - 1, specs.get(node - 1).start(port(node)));
   }
 
   /**
@@ -204,7 +206,7 @@ public final class EtcdCluster implements AutoCloseable {
     EtcdMember member = running(node);
     if (paused.add(node)) {
       member.pause();
-      connect();
+      applyNetworkFaults();
     }
   }
 
@@ -212,7 +214,7 @@ public final class EtcdCluster implements AutoCloseable {
   public void resume(int node) {
     if (paused.remove(node)) {
       running(node).resume();
-      connect();
+      applyNetworkFaults();
     }
   }
 
@@ -223,7 +225,7 @@ public final class EtcdCluster implements AutoCloseable {
     index(one);
     index(other);
     cut.add(new Link(Math.min(one, other), Math.max(one, other)));
-    connect();
+    applyNetworkFaults();
   }
 
   /**
@@ -238,12 +240,12 @@ public final class EtcdCluster implements AutoCloseable {
       }
       resume(node);
     }
-    connect();
+    applyNetworkFaults();
   }
 
-  private void connect() {
-    for (int one = 1; one <= places.size(); one++) {
-      for (int other = one + 1; other <= places.size(); other++) {
+  private void applyNetworkFaults() {
+    for (int one = 1; one <= specs.size(); one++) {
+      for (int other = one + 1; other <= specs.size(); other++) {
         if (cut.contains(new Link(one, other)) || paused.contains(one) || paused.contains(other)) {
           network.cut(one, other);
           network.cut(other, one);
@@ -255,8 +257,8 @@ public final class EtcdCluster implements AutoCloseable {
     }
   }
 
-  private <T> T ask(Function<ServerGroup, CompletableFuture<T>> question) {
-    return question.apply(running(leader()).group()).join();
+  private <T> T callLeader(Function<ServerGroup, CompletableFuture<T>> call) {
+    return call.apply(running(leader()).group()).join();
   }
 
   /** Revokes all leases as if they had expired, which deletes the keys attached to them. */
@@ -268,7 +270,7 @@ public final class EtcdCluster implements AutoCloseable {
             .read(() -> member.machine().leases().all().stream().map(LeaseTable.Lease::id).toList())
             .join();
     for (long lease : leases) {
-      ask(group -> group.propose(Command.of(LeaseRevokeRequest.newBuilder().setID(lease).build())));
+      callLeader(group -> group.propose(Command.of(LeaseRevokeRequest.newBuilder().setID(lease).build())));
     }
   }
 
@@ -276,7 +278,7 @@ public final class EtcdCluster implements AutoCloseable {
   public void compact() {
     EtcdMember member = running(leader());
     long revision = member.group().read(() -> member.machine().keys().latest().revision()).join();
-    ask(
+    callLeader(
         group ->
             group.propose(
                 Command.of(CompactionRequest.newBuilder().setRevision(revision).build())));
@@ -285,7 +287,7 @@ public final class EtcdCluster implements AutoCloseable {
   /** Deletes all keys and revokes all leases. The revision is not reset. */
   public void clear() {
     expireLeases();
-    ask(
+    callLeader(
         group ->
             group.propose(
                 Command.of(DeleteRangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build())));
@@ -298,9 +300,9 @@ public final class EtcdCluster implements AutoCloseable {
       EtcdMember member = members.get(at);
       if (member != null) {
         members.set(at, null);
-        places.get(at).stop(member);
+        specs.get(at).stop(member);
       }
     }
-    afterwards.run();
+    cleanup.run();
   }
 }

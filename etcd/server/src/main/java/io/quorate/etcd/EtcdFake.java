@@ -39,7 +39,9 @@ public final class EtcdFake implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(EtcdFake.class);
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
-  /** One task at a time, on the threads that make the calls. */
+  /**
+   * Stands in for the state machine's thread: runs tasks serially on the calling threads.
+   */
   private final Executor thread =
       new SynchronizationContext((caller, failure) -> log.error("etcd.fake.failed", failure));
 
@@ -112,13 +114,15 @@ public final class EtcdFake implements AutoCloseable {
     }
     CompletableFuture<Void> passed =
         CompletableFuture.runAsync(() -> nanos += time.toNanos(), thread);
-    while (!passed.thenCompose(done -> group.read(this::endLeases)).join()) {
+    while (!passed.thenCompose(done -> group.read(this::revokeExpiredLeases)).join()) {
       passed = CompletableFuture.completedFuture(null);
     }
   }
 
-  /** Returns whether none is left; those that are will be revoked by the tasks after this one. */
-  private boolean endLeases() {
+  /**
+   * Queues the revocation of a batch of expired leases; returns true if there were none.
+   */
+  private boolean revokeExpiredLeases() {
     boolean isDone = !machine.hasEndedLeases();
     machine.tick();
     return isDone;

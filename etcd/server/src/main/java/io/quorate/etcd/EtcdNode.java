@@ -61,17 +61,17 @@ public final class EtcdNode implements AutoCloseable {
     return start(directory, false, 0, () -> Trash.delete(directory));
   }
 
-  private static EtcdNode start(Path directory, boolean isDurable, int port, Runnable afterwards)
+  private static EtcdNode start(Path directory, boolean isDurable, int port, Runnable cleanup)
       throws IOException {
     MemberSpec spec =
         new MemberSpec(1, 1, directory, isDurable, new LocalNetwork(), new HeapShare(1));
     EtcdMember member = spec.start(port);
-    member.node().campaign(); // Nobody else can lead.
+    member.node().campaign(); // The only voter need not wait for an election timeout.
     return new EtcdNode(
         member,
         () -> {
           spec.stop(member);
-          afterwards.run();
+          cleanup.run();
         });
   }
 

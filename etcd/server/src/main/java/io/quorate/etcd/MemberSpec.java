@@ -24,35 +24,39 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Where a member of a cluster in this process lives.
- *
- * @param id 1 to {@code members}
- * @param members how many there are
- * @param directory of its data
- * @param isDurable whether what it acknowledges is fsynced
- * @param network that connects it with the others
- * @param heap the memory of its cluster
+ * The settings with which a member of an in-process cluster is started and restarted.
+ * @param id the member id, from 1 to {@code members}
+ * @param members the cluster size
+ * @param directory the data directory
+ * @param isDurable whether writes are fsynced before they are acknowledged
+ * @param network the in-process network between the members
+ * @param heap the cluster's heap accounting
  */
 record MemberSpec(
     long id, int members, Path directory, boolean isDurable, LocalNetwork network, HeapShare heap) {
   static final String HOST = "127.0.0.1";
 
-  /** That of an etcd with its defaults: clients see it in the shortest time of a lease. */
+  /**
+   * etcd's default election timeout, from which the minimum lease TTL is derived.
+   */
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
-  /** Messages within a process take no time, and a new cluster waits so long for its leader. */
-  private static final Duration ELECTION_TIMEOUT_HERE = Duration.ofMillis(300);
+  /**
+   * The timeout that Raft actually uses. It is short, because in-process messages have almost no latency and a new cluster waits this long for its first leader.
+   */
+  private static final Duration RAFT_ELECTION_TIMEOUT = Duration.ofMillis(300);
 
-  private static final Duration HEARTBEAT_HERE = Duration.ofMillis(50);
+  private static final Duration RAFT_HEARTBEAT_INTERVAL = Duration.ofMillis(50);
 
-  /** Small segments: a new log is filled with zeros before the first write. */
+  /**
+   * Uses small segments for a fast start: a new segment is zero-filled before the first write.
+   */
   private static final RaftStoreConfig STORE =
       RaftStoreConfig.defaults().wal(WalConfig.defaults().segmentBytes(16 << 20));
 
   /**
    * Starts the member on the loopback interface.
-   *
-   * @param port 0 for a free one
+   * @param port the client port, or 0 for any free port
    */
   EtcdMember start(int port) throws IOException {
     ServerConfig config = ServerConfig.of(id, directory).handoverPatience(Duration.ZERO);
@@ -73,8 +77,8 @@ record MemberSpec(
             new EtcdServer.Identity(1, id, all, ELECTION_TIMEOUT, Quota.defaultBytes()),
             raft,
             CoreConfig.builder(id)
-                .electionTimeout(ELECTION_TIMEOUT_HERE)
-                .heartbeatInterval(HEARTBEAT_HERE)
+                .electionTimeout(RAFT_ELECTION_TIMEOUT)
+                .heartbeatInterval(RAFT_HEARTBEAT_INTERVAL)
                 .build(),
             Membership.of(ids),
             EtcdServer.sockets(

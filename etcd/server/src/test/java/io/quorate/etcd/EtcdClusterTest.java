@@ -48,7 +48,7 @@ class EtcdClusterTest {
   }
 
   @Test
-  void a_cluster_goes_on_from_its_directory(@TempDir Path directory) throws Exception {
+  void a_cluster_restarts_with_the_data_in_its_directory(@TempDir Path directory) throws Exception {
     for (int start = 0; start < 2; start++) {
       try (EtcdCluster cluster = EtcdCluster.start(3, directory);
           Client client = new Client(cluster.port(2))) {
@@ -59,21 +59,21 @@ class EtcdClusterTest {
   }
 
   @Test
-  void a_paused_node_answers_nobody_until_it_goes_on() throws Exception {
+  void a_paused_node_does_not_respond_until_it_is_resumed() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(3)) {
       int paused = cluster.leader();
       cluster.pause(paused);
       int next = cluster.leader();
       assertThat(next).isNotEqualTo(paused);
-      try (Client there = new Client(cluster.port(paused));
-          Client here = new Client(cluster.port(next))) {
-        long revision = here.put("key", "value");
+      try (Client otherClient = new Client(cluster.port(paused));
+          Client leaderClient = new Client(cluster.port(next))) {
+        long revision = leaderClient.put("key", "value");
         var local = RangeRequest.newBuilder().setKey(bytes("key")).setSerializable(true).build();
-        var late = KVGrpc.newFutureStub(there.channel).range(local);
+        var late = KVGrpc.newFutureStub(otherClient.channel).range(local);
         assertThat(late.isDone()).isFalse();
         cluster.resume(paused);
         assertThat(late.get()).isNotNull();
-        assertThat(there.get("key")).isEqualTo("value");
+        assertThat(otherClient.get("key")).isEqualTo("value");
         assertThat(revision).isEqualTo(2);
       }
     }
@@ -90,20 +90,20 @@ class EtcdClusterTest {
       cluster.cut(leader, another);
       int next = cluster.leader();
       assertThat(next).isNotEqualTo(leader);
-      try (Client alone = new Client(cluster.port(leader));
-          Client most = new Client(cluster.port(next))) {
-        most.put("key", "value");
-        assertThatThrownBy(() -> alone.put("key", "other"))
+      try (Client isolated = new Client(cluster.port(leader));
+          Client majority = new Client(cluster.port(next))) {
+        majority.put("key", "value");
+        assertThatThrownBy(() -> isolated.put("key", "other"))
             .isInstanceOf(StatusRuntimeException.class)
             .hasMessageContaining("UNAVAILABLE: etcdserver: ");
         cluster.heal();
-        assertThat(alone.get("key")).isEqualTo("value");
+        assertThat(isolated.get("key")).isEqualTo("value");
       }
     }
   }
 
   @Test
-  void any_node_knows_the_members_and_the_time_of_a_lease() throws Exception {
+  void a_follower_reports_the_members_and_the_ttl_of_a_lease() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(3)) {
       int follower = other(cluster, cluster.leader());
       try (Client client = new Client(cluster.port(follower))) {
@@ -141,16 +141,16 @@ class EtcdClusterTest {
   void leadership_can_be_moved_by_the_leader_only(@TempDir Path directory) throws Exception {
     try (SteadyCluster cluster = new SteadyCluster(directory)) {
       int next = 2;
-      try (Client there = new Client(cluster.port(next));
-          Client here = new Client(cluster.port(1))) {
+      try (Client otherClient = new Client(cluster.port(next));
+          Client leaderClient = new Client(cluster.port(1))) {
         MoveLeaderRequest move = MoveLeaderRequest.newBuilder().setTargetID(next).build();
-        assertThatThrownBy(() -> there.maintenance().moveLeader(move))
+        assertThatThrownBy(() -> otherClient.maintenance().moveLeader(move))
             .hasMessage("FAILED_PRECONDITION: etcdserver: not leader");
         assertThatThrownBy(
-                () -> here.maintenance().moveLeader(move.toBuilder().setTargetID(99).build()))
+                () -> leaderClient.maintenance().moveLeader(move.toBuilder().setTargetID(99).build()))
             .hasMessage("FAILED_PRECONDITION: etcdserver: bad leader transferee");
-        assertThat(here.maintenance().moveLeader(move)).isNotNull();
-        assertThat(there.maintenance().status(StatusRequest.getDefaultInstance()).getLeader())
+        assertThat(leaderClient.maintenance().moveLeader(move)).isNotNull();
+        assertThat(otherClient.maintenance().status(StatusRequest.getDefaultInstance()).getLeader())
             .isEqualTo(next);
       }
     }
@@ -176,7 +176,7 @@ class EtcdClusterTest {
 
   private static int hash(int port, long revision) {
     try (Client client = new Client(port)) {
-      client.get("key"); // This node has applied all that.
+      client.get("key"); // A linearizable read makes this node catch up.
       return client
           .maintenance()
           .hashKV(HashKVRequest.newBuilder().setRevision(revision).build())
@@ -221,7 +221,7 @@ class EtcdClusterTest {
 
   @Tag("long")
   @Test
-  void a_call_that_a_node_without_a_quorum_holds_ends_as_unavailable() throws Exception {
+  void a_call_to_a_restarted_node_without_a_quorum_fails_as_unavailable() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(2)) {
       IntStream.rangeClosed(1, 2).forEach(cluster::kill);
       cluster.restart(1);
@@ -233,7 +233,7 @@ class EtcdClusterTest {
   }
 
   @Test
-  void wrong_numbers_are_refused() throws Exception {
+  void invalid_sizes_node_numbers_and_node_states_are_rejected() throws Exception {
     assertThatThrownBy(() -> EtcdCluster.start(0)).hasMessage("nodes: 0 (expected: 1..7)");
     try (EtcdCluster cluster = EtcdCluster.start(1)) {
       assertThatThrownBy(() -> cluster.kill(2)).hasMessage("node: 2 (expected: 1..1)");

@@ -17,7 +17,7 @@ class EtcdFakeTest {
   private static final int LEASES = 250;
 
   @Test
-  void leases_end_exactly_when_the_test_says_so() throws Exception {
+  void leases_expire_exactly_when_the_clock_reaches_their_ttl() throws Exception {
     try (EtcdFake etcd = EtcdFake.start();
         Client client = new Client(etcd.channel())) {
       for (int i = 0; i < LEASES; i++) {

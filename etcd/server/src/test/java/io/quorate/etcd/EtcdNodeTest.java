@@ -31,7 +31,7 @@ class EtcdNodeTest {
   }
 
   @Test
-  void what_was_acknowledged_is_there_after_a_restart(@TempDir Path directory) throws Exception {
+  void acknowledged_writes_survive_a_restart(@TempDir Path directory) throws Exception {
     for (int start = 1; start <= 3; start++) {
       try (EtcdNode node = EtcdNode.start(directory)) {
         ManagedChannel channel = connect(node);
@@ -46,7 +46,7 @@ class EtcdNodeTest {
   }
 
   @Test
-  void a_member_tells_what_it_is(@TempDir Path directory) throws Exception {
+  void a_member_reports_its_version_id_and_client_url(@TempDir Path directory) throws Exception {
     try (EtcdNode node = EtcdNode.start(directory)) {
       ManagedChannel channel = connect(node);
       StatusResponse status =
@@ -64,7 +64,7 @@ class EtcdNodeTest {
   }
 
   @Test
-  void a_port_in_use_is_refused_and_the_directory_is_free_again(
+  void a_start_on_a_port_in_use_fails_and_releases_the_directory(
       @TempDir Path first, @TempDir Path second) throws Exception {
     try (EtcdNode node = EtcdNode.start(first)) {
       assertThatThrownBy(() -> EtcdNode.start(second, node.port())).isInstanceOf(IOException.class);

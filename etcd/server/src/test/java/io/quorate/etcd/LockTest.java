@@ -46,7 +46,9 @@ class LockTest {
         .lock(LockRequest.newBuilder().setName(bytes("lock")).setLease(lease).build());
   }
 
-  /** Waits until so many wait for the lock or hold it. */
+  /**
+   * Waits until the lock has this many keys, counting the holder and the waiters.
+   */
   private void awaitKeys(int count) {
     RangeRequest all =
         RangeRequest.newBuilder()
@@ -58,7 +60,7 @@ class LockTest {
   }
 
   @Test
-  void a_lock_is_passed_on_in_the_order_of_asking() throws Exception {
+  void a_lock_is_granted_in_request_order() throws Exception {
     long[] leases = {client.lease(60), client.lease(60), client.lease(60)};
     LockResponse first = lock(leases[0]).get();
     assertThat(first.getKey()).isEqualTo(bytes("lock/" + Long.toHexString(leases[0])));
@@ -76,7 +78,7 @@ class LockTest {
   }
 
   @Test
-  void a_caller_that_gives_up_leaves_the_queue() throws Exception {
+  void a_cancelled_waiter_leaves_the_queue() throws Exception {
     lock(client.lease(60)).get();
     ListenableFuture<LockResponse> waiting = lock(client.lease(60));
     awaitKeys(2);
@@ -85,7 +87,7 @@ class LockTest {
   }
 
   @Test
-  void a_caller_whose_lease_ends_while_it_waits_is_told() throws Exception {
+  void a_waiter_fails_when_its_lease_is_revoked() throws Exception {
     lock(client.lease(60)).get();
     long lease = client.lease(60);
     ListenableFuture<LockResponse> waiting = lock(lease);

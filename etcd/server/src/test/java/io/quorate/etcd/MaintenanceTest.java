@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class MaintenanceTest {
   @Test
-  void without_space_nothing_is_written_until_the_alarm_is_ended() throws Exception {
+  void the_nospace_alarm_rejects_puts_and_grants_until_it_is_disarmed() throws Exception {
     try (EtcdNode node = EtcdNode.temporary();
         Client client = new Client(node.port())) {
       client.put("key", "value");

@@ -14,7 +14,7 @@ class EtcdSimulationTest {
   /** Further seeds: {@code ./quorate sim etcd}. */
   @ParameterizedTest
   @ValueSource(longs = {1, 11, 21, 31, 41, 51})
-  void clients_see_what_etcd_guarantees_whatever_goes_wrong(long first) {
+  void the_guarantees_of_etcd_hold_under_random_faults(long first) {
     long operations = 0;
     for (long seed = first; seed < first + 10; seed++) {
       SimulationReport report =

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Histories from the tests of etcd's own checker, with its verdicts. */
+/**
+ * Checks that our watch checker agrees with etcd's on the histories from etcd's own tests.
+ */
 @Tag("integration")
 class WatchVectorsTest {
   private static final Map<String, Guarantee> VERDICTS =
@@ -43,7 +45,9 @@ class WatchVectorsTest {
           "errBrokeReliable", Guarantee.RELIABLE,
           "errBrokePrevKV", Guarantee.PREVIOUS);
 
-  /** Tells that the recording began too late; ours always begin with an empty state. */
+  /**
+   * etcd's verdict for a history with a non-empty initial state, which ours never have.
+   */
   private static final String NOT_ABOUT_WATCHERS = "ErrNotEmptyDatabase";
 
   private static final int HISTORIES = 52;
@@ -54,7 +58,7 @@ class WatchVectorsTest {
     Path file = Path.of(folder, "etcd", "watch-histories.jsonl");
     assumeTrue(!folder.isEmpty() && Files.exists(file), "no vectors: set -Dquorate.vectors");
     JsonMapper json = new JsonMapper();
-    List<String> wrong = new ArrayList<>();
+    List<String> mismatches = new ArrayList<>();
     List<String> lines = Files.readAllLines(file);
     for (String line : lines) {
       JsonNode history = json.readTree(line);
@@ -62,10 +66,10 @@ class WatchVectorsTest {
       Optional<Guarantee> expected = Optional.ofNullable(VERDICTS.get(verdict));
       Optional<Guarantee> found = check(history);
       if (!verdict.equals(NOT_ABOUT_WATCHERS) && !found.equals(expected)) {
-        wrong.add("%s: %s".formatted(history.get("name").asString(), found));
+        mismatches.add("%s: %s".formatted(history.get("name").asString(), found));
       }
     }
-    assertThat(wrong).isEmpty();
+    assertThat(mismatches).isEmpty();
     assertThat(lines).hasSizeGreaterThanOrEqualTo(HISTORIES);
   }
 

@@ -1,8 +1,12 @@
 package io.quorate.etcd.internal;
 
-/** The etcd release that a member reports. Clients enable features by it. */
+/**
+ * The etcd version that a member reports. Clients use it for feature detection.
+ */
 public final class EtcdVersion {
-  /** Kubernetes requests watch progress only from 3.4.31 on, where etcd fixed it. */
+  /**
+   * The server version. Kubernetes sends watch progress requests only to 3.4.31 or later.
+   */
   public static final String SERVER = "3.4.38";
 
   /** The version of the cluster, which has no patch level. */

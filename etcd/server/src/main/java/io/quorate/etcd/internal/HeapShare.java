@@ -8,37 +8,49 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The part of the heap that the nodes of one cluster use. The states of all nodes in a JVM may take
- * half of the heap together. Every node of a cluster counts with the largest state among them,
- * because one that is killed or behind will catch up. Thread-safe.
+ * Tracks the heap usage of one cluster, and rejects writes before they exhaust the JVM's heap.
+ * 
+ * <p>The key-value stores of all nodes in a JVM may together use half of the maximum heap. A cluster's usage is estimated as its node count times its largest store, because a killed or lagging node will grow to that size when it catches up. Thread-safe.
  */
 public final class HeapShare implements ServerOptions.Heap {
-  /** The clusters with a running node. Static, because they all have the same heap. */
+  /**
+   * All clusters that have a running node. Static, because they share the JVM's heap.
+   */
   private static final Set<HeapShare> ALL = ConcurrentHashMap.newKeySet();
 
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
-  /** Half of a G1 region, or less. G1 gives a larger array whole regions, up to twice its size. */
+  /**
+   * A conservative estimate of G1's threshold for humongous objects, which is half a region. G1 allocates whole regions for such an array, so it can occupy up to twice its size.
+   */
   private static final long HUMONGOUS_BYTES = Math.max(512 << 10, HEAP_BYTES / 4096);
 
   private final int nodes;
   private final Map<Long, KeySpace> running = new ConcurrentHashMap<>();
 
-  /** The size of the writes that count twice. */
+  /**
+   * The total size of humongous writes, which are counted twice.
+   */
   private final AtomicLong humongousBytes = new AtomicLong();
 
-  /** Creates the share of a cluster that has so many nodes in this JVM. */
+  /**
+   * Creates the accounting for a cluster with the given number of nodes in this JVM.
+   */
   public HeapShare(int nodes) {
     this.nodes = nodes;
   }
 
-  /** Counts the state of a node from now on. */
+  /**
+   * Starts tracking the store of a node.
+   */
   public void started(long node, KeySpace keys) {
     running.put(node, keys);
     ALL.add(this);
   }
 
-  /** Stops counting a node; the last one releases the share. */
+  /**
+   * Stops tracking a node. When the last node stops, the cluster no longer counts toward the limit.
+   */
   public void stopped(long node) {
     running.remove(node);
     if (running.isEmpty()) {
@@ -54,9 +66,9 @@ public final class HeapShare implements ServerOptions.Heap {
     }
     boolean fits = bytes <= HEAP_BYTES / 2;
     if (fits && requestBytes >= HUMONGOUS_BYTES && usesG1()) {
-      // What exceeds the state was compacted.
-      long most = stateBytes() + inFlightBytes;
-      humongousBytes.updateAndGet(before -> Math.min(before + requestBytes, most));
+      // Cap the total at the size of the store: any excess has been freed by compaction.
+      long cap = stateBytes() + inFlightBytes;
+      humongousBytes.updateAndGet(before -> Math.min(before + requestBytes, cap));
     }
     return fits;
   }

@@ -6,11 +6,10 @@ import java.time.Duration;
 
 /**
  * The limits of one member.
- *
- * @param txnOperationsMax the most comparisons or operations in one list of a transaction
- * @param requestBytesMax the largest write request
+ * @param txnOperationsMax the maximum number of comparisons, or of operations per branch, in a transaction
+ * @param requestBytesMax the maximum size of a write request
  * @param progressInterval see {@link Watches#progressInterval}
- * @param heap limits the state, besides the member's own quota
+ * @param heap a limit on heap usage, which applies in addition to the member's storage quota
  */
 public record ServerOptions(
     int txnOperationsMax, int requestBytesMax, Duration progressInterval, Heap heap) {
@@ -23,8 +22,7 @@ public record ServerOptions(
 
     /**
      * Returns whether a write may be proposed.
-     *
-     * @param inFlightBytes the size of the member's writes that are not applied yet, with this one
+     * @param inFlightBytes the total size of the member's unapplied writes, including this one
      */
     boolean admit(long requestBytes, long inFlightBytes);
   }

@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The alarms that members have raised. Each stays until an operator ends it.
- *
+ * The active alarms of the cluster. An alarm stays active until an operator disarms it.
  * @hidden
  */
 @Internal
@@ -20,19 +19,25 @@ public final class AlarmTable {
 
   AlarmTable() {}
 
-  /** The alarms of a type; {@link AlarmType#NONE} for all. */
+  /**
+   * Returns the active alarms of a type, or all of them for {@link AlarmType#NONE}.
+   */
   public List<AlarmMember> all(AlarmType type) {
     return raised.stream()
         .filter(each -> type == AlarmType.NONE || each.getAlarm() == type)
         .toList();
   }
 
-  /** Whether a member has raised the alarm. */
+  /**
+   * Returns whether any member has raised an alarm of this type.
+   */
   public boolean isRaised(AlarmType type) {
     return raised.stream().anyMatch(each -> each.getAlarm() == type);
   }
 
-  /** As in etcd, the answer names what was raised or ended, and has no header. */
+  /**
+   * Applies a request. As in etcd, the response lists the affected alarms and has no header.
+   */
   AlarmResponse handle(AlarmRequest request) {
     AlarmMember alarm =
         AlarmMember.newBuilder()

@@ -19,8 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
- * Commands as they are in the log: the number of the kind, for {@link #EXPIRE} the term and the
- * renewals, and the request in the encoding of etcd's API.
+ * Encodes requests as commands for the Raft log. A command is one byte for its kind, followed by the protobuf encoding of the etcd request. {@link #EXPIRE} has the leader's term and the lease's renewal count between the two.
  */
 public final class Command {
   static final int PUT = 1;
@@ -30,12 +29,16 @@ public final class Command {
   static final int LEASE_GRANT = 5;
   static final int LEASE_REVOKE = 6;
 
-  /** Revokes a lease that has ended, unless another term has begun or it was renewed since. */
+  /**
+   * Revokes an expired lease, unless the term has changed or the lease has been renewed since.
+   */
   static final int EXPIRE = 7;
 
   static final int LEASE_RENEW = 8;
 
-  /** Changes nothing: a follower asks the leader, which measures the time. */
+  /**
+   * A read-only command with which a follower queries the leader, which tracks lease deadlines.
+   */
   static final int LEASE_TIME_TO_LIVE = 9;
 
   static final int PUBLISH = 10;
@@ -43,60 +46,80 @@ public final class Command {
 
   private Command() {}
 
-  /** Writes a key. */
+  /**
+   * Encodes a put.
+   */
   public static byte[] of(PutRequest request) {
     return encode(PUT, request);
   }
 
-  /** Deletes keys. */
+  /**
+   * Encodes the deletion of a key range.
+   */
   public static byte[] of(DeleteRangeRequest request) {
     return encode(DELETE_RANGE, request);
   }
 
-  /** Carries out a transaction. */
+  /**
+   * Encodes a transaction.
+   */
   public static byte[] of(TxnRequest request) {
     return encode(TXN, request);
   }
 
-  /** Compacts the history. */
+  /**
+   * Encodes a compaction.
+   */
   public static byte[] of(CompactionRequest request) {
     return encode(COMPACT, request);
   }
 
-  /** The id and the time to live must be final: every node has to take the same ones. */
+  /**
+   * Encodes a lease grant. The caller must already have chosen the id and the TTL, so that every node applies the same values.
+   */
   public static byte[] of(LeaseGrantRequest request) {
     return encode(LEASE_GRANT, request);
   }
 
-  /** Revokes a lease. */
+  /**
+   * Encodes a lease revocation.
+   */
   public static byte[] of(LeaseRevokeRequest request) {
     return encode(LEASE_REVOKE, request);
   }
 
-  /** Renews a lease. */
+  /**
+   * Encodes a lease renewal.
+   */
   public static byte[] of(LeaseKeepAliveRequest request) {
     return encode(LEASE_RENEW, request);
   }
 
-  /** Asks the leader how long a lease still lives. */
+  /**
+   * Encodes a query for the remaining TTL of a lease.
+   */
   public static byte[] of(LeaseTimeToLiveRequest request) {
     return encode(LEASE_TIME_TO_LIVE, request);
   }
 
-  /** Tells all members the name and the addresses of one. */
+  /**
+   * Encodes a command that publishes a member's name and URLs to the cluster.
+   */
   public static byte[] of(Member member) {
     return encode(PUBLISH, member);
   }
 
-  /** Raises or ends an alarm. */
+  /**
+   * Encodes a command that raises or disarms an alarm.
+   */
   public static byte[] of(AlarmRequest request) {
     return encode(ALARM, request);
   }
 
   /**
-   * Revokes a lease that has ended in a term.
-   *
-   * @param renewals how often it had been renewed when it ended
+   * Encodes the conditional revocation of an expired lease.
+   * @param term the term of the leader that detected the expiry
+   * @param renewals the lease's renewal count at that time
    */
   public static byte[] expire(long term, long renewals, LeaseRevokeRequest request) {
     byte[] bytes = new byte[1 + 2 * Long.BYTES + request.getSerializedSize()];

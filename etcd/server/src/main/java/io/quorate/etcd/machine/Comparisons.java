@@ -7,13 +7,14 @@ import io.quorate.etcd.store.Store;
 import io.quorate.etcd.store.Version;
 import java.util.Arrays;
 
-/** The conditions of transactions. */
+/**
+ * Evaluates the comparisons that select the branch of a transaction.
+ */
 final class Comparisons {
   private Comparisons() {}
 
   /**
-   * Whether a condition holds for all keys of its range. A key that does not exist has the number 0
-   * everywhere, and no value that any condition accepts.
+   * Returns whether a comparison holds for every key in its range. If the range has no keys, the version, revisions and lease compare as 0, and every comparison of the value fails.
    */
   static boolean holds(Store store, Compare condition) {
     KeyRange range =
@@ -32,22 +33,24 @@ final class Comparisons {
       return holds[0];
     }
     return condition.getTarget() != CompareTarget.VALUE
-        && isMet(condition, Long.compare(0, wanted(condition)));
+        && isMet(condition, Long.compare(0, operand(condition)));
   }
 
   private static int order(Compare condition, Version key) {
     return switch (condition.getTarget()) {
-      case VERSION -> Long.compare(key.number(), wanted(condition));
-      case CREATE -> Long.compare(key.created(), wanted(condition));
-      case MOD -> Long.compare(key.modified(), wanted(condition));
-      case LEASE -> Long.compare(key.lease(), wanted(condition));
+      case VERSION -> Long.compare(key.number(), operand(condition));
+      case CREATE -> Long.compare(key.created(), operand(condition));
+      case MOD -> Long.compare(key.modified(), operand(condition));
+      case LEASE -> Long.compare(key.lease(), operand(condition));
       case VALUE -> Arrays.compareUnsigned(key.value(), condition.getValue().toByteArray());
       case UNRECOGNIZED -> 0;
     };
   }
 
-  /** The number to compare with; 0 if the request has one for another target. */
-  private static long wanted(Compare condition) {
+  /**
+   * Returns the numeric operand, or 0 if the request sets the operand of a different target.
+   */
+  private static long operand(Compare condition) {
     return switch (condition.getTarget()) {
       case VERSION -> condition.getVersion();
       case CREATE -> condition.getCreateRevision();

@@ -5,8 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.core.internal.Internal;
 
 /**
- * What etcd answers to a request that it refuses. Clients compare the texts.
- *
+ * The errors with which etcd rejects a request. The messages must match etcd's exactly, because clients identify an error by its text.
  * @hidden
  */
 @Internal
@@ -33,7 +32,9 @@ public enum EtcdError {
   BAD_LEADER_TRANSFEREE(20, Status.Code.FAILED_PRECONDITION, "bad leader transferee"),
   INVALID_SORT_OPTION(21, Status.Code.INVALID_ARGUMENT, "invalid sort option");
 
-  /** In answers between nodes: never changes. */
+  /**
+   * Identifies the error in results sent between nodes, so it must never change.
+   */
   private final int number;
 
   private final Status.Code code;
@@ -58,12 +59,16 @@ public enum EtcdError {
     throw new IllegalArgumentException("error: %d (expected: a known one)".formatted(number));
   }
 
-  /** The answer of a call. */
+  /**
+   * Returns the gRPC exception that reports this error to a client.
+   */
   public StatusRuntimeException exception() {
     return code.toStatus().withDescription(text).asRuntimeException();
   }
 
-  /** A request was refused, and has changed nothing. */
+  /**
+   * Thrown when a request fails with an {@link EtcdError}.
+   */
   public static final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -74,13 +79,17 @@ public enum EtcdError {
       this.why = why;
     }
 
-    /** The reason. */
+    /**
+     * Returns the error.
+     */
     public EtcdError why() {
       return why;
     }
   }
 
-  /** The exception that refuses a request for this reason. */
+  /**
+   * Returns an exception that rejects a request with this error.
+   */
   public Refused refused() {
     return new Refused(this);
   }

@@ -31,29 +31,26 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node: the replicated state, and what each node does with it by itself. It has no thread and
- * no clock of its own: all methods are called on the state machine's thread, but {@link #keys} may
- * be read by any.
- *
- * <p><b>Leases.</b> The leader revokes a lease that has ended by a command that names its term. If
- * another term has begun when the command is applied, it changes nothing: the new leader may have
- * renewed the lease. Nor does it if a command has renewed the lease meanwhile.
- *
- * <p><b>Recovery.</b> After a start the state is that of the last snapshot, and the node cannot
- * tell which entries of its log are committed. It has recovered once a linearizable read has
- * succeeded: then it has everything that it had before the restart.
- *
+ * The Raft state machine of one node. It combines the replicated {@link EtcdState} with the node's local watchers and lease deadlines. It owns no thread or clock: methods are called on the state machine's thread, except that any thread may read {@link #keys}.
+ * 
+ * <p><b>Lease expiry.</b> A lease must not expire within its TTL of an acknowledged renewal, or a client would lose a lock that it still relies on. The leader detects an expiry on its own clock and proposes a revocation, which can race with a renewal. The command therefore carries the leader's term and the lease's renewal count. It has no effect if it is appended in another term, whose leader may have renewed the lease, or if a renewal precedes it in the log.
+ * 
+ * <p><b>Recovery.</b> A restarted node has the state of its last snapshot, and cannot determine on its own which later log entries are committed. Serving that state would make revisions go backwards. The node has recovered once a linearizable read succeeds, because it has then applied at least everything that it had applied before the restart.
  * @hidden
  */
 @Internal
 public final class EtcdMachine implements StateMachine {
   private static final int SNAPSHOT_VERSION = 1;
 
-  /** How many leases are revoked in one tick at most. */
-  private static final int REVOKED_MAX = 100;
+  /**
+   * The batch size for revoking expired leases in one tick.
+   */
+  private static final int REVOKE_BATCH = 100;
 
-  /** How many changes one tick looks at to free memory after a compaction. */
-  private static final int RECLAIMED_MAX = 20_000;
+  /**
+   * The maximum number of changes that one tick processes to free memory after a compaction.
+   */
+  private static final int RECLAIM_BATCH = 20_000;
 
   private final EtcdState state =
       new EtcdState(
@@ -74,13 +71,17 @@ public final class EtcdMachine implements StateMachine {
   private final LongSupplier nanos;
   private final long electionNanos;
 
-  /** Leases that are being revoked. */
+  /**
+   * The leases whose revocation is in flight.
+   */
   private final Set<Long> revoking = new HashSet<>();
 
   private @Nullable Group group;
   private RoleChange role = new RoleChange(Role.FOLLOWER, 0, 0);
 
-  /** Whether this node leads, and has applied all commands of earlier leaders. */
+  /**
+   * Whether this node is the leader and has applied all commands of earlier terms.
+   */
   private boolean isReady;
 
   /** Whether the read of {@link #catchUp} is in flight. */
@@ -89,10 +90,9 @@ public final class EtcdMachine implements StateMachine {
   private final CompletableFuture<Void> recovered = new CompletableFuture<>();
 
   /**
-   * A node with an empty state.
-   *
-   * @param nanos the time that leases are measured in; never goes back
-   * @param electionNanos how long an earlier leader may have gone on
+   * Creates a state machine with an empty state.
+   * @param nanos the monotonic clock for lease deadlines
+   * @param electionNanos the election timeout, which a new leader adds to every lease as a grace period
    */
   public EtcdMachine(LongSupplier nanos, long electionNanos) {
     this.nanos = nanos;
@@ -108,32 +108,44 @@ public final class EtcdMachine implements StateMachine {
     }
   }
 
-  /** Says who replicates the state; before the first role. */
+  /**
+   * Sets the group that replicates this state. Call it before the first {@link #roleChanged}.
+   */
   public void join(Group itsGroup) {
     group = itsGroup;
   }
 
-  /** All keys; any thread may read the latest ones. */
+  /**
+   * Returns the key space. Any thread may read its latest store.
+   */
   public KeySpace keys() {
     return state.keys();
   }
 
-  /** All watchers. */
+  /**
+   * Returns the watchers of this node.
+   */
   public Watches watches() {
     return watches;
   }
 
-  /** All leases. */
+  /**
+   * Returns the lease table.
+   */
   public LeaseTable leases() {
     return state.leases();
   }
 
-  /** All alarms. */
+  /**
+   * Returns the alarm table.
+   */
   public AlarmTable alarms() {
     return state.alarms();
   }
 
-  /** The members that have told their names and addresses. */
+  /**
+   * Returns the members that have published their names and URLs.
+   */
   public List<Member> members() {
     return state.members();
   }
@@ -154,7 +166,7 @@ public final class EtcdMachine implements StateMachine {
   }
 
   /**
-   * Only the leader knows: the member that asks gets the result of the node that it proposed to.
+   * Applies a TTL query. Only the leader has authoritative deadlines, so the result differs between nodes. That is safe because the command changes no state, and the proposer receives the result of the node to which it forwarded the command.
    */
   private byte[] timeToLive(ByteBuffer command) {
     if (!isReady) {
@@ -164,7 +176,9 @@ public final class EtcdMachine implements StateMachine {
     return Result.of(timeToLive(Command.parse(LeaseTimeToLiveRequest.parser(), command)));
   }
 
-  /** How long a lease still lives, as this node measures it; its header has the revision only. */
+  /**
+   * Returns a lease's remaining TTL on this node's clock. The header contains only the revision.
+   */
   public LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request) {
     LeaseTimeToLiveResponse.Builder response =
         LeaseTimeToLiveResponse.newBuilder()
@@ -191,12 +205,16 @@ public final class EtcdMachine implements StateMachine {
     var unused = recovered.thenRun(task);
   }
 
-  /** Drops the published members, for a state from which another cluster is restored. */
+  /**
+   * Drops the published members, when a new cluster is restored from this state.
+   */
   public void forgetMembers() {
     state.replaceMembers(List.of());
   }
 
-  /** Whether this node measures the time of leases. */
+  /**
+   * Returns whether this node is a leader that has caught up, and so manages lease expiry.
+   */
   public boolean isReady() {
     return isReady;
   }
@@ -206,20 +224,21 @@ public final class EtcdMachine implements StateMachine {
   }
 
   /**
-   * Renews a lease, without a command; only for a node that has just been confirmed as leader.
-   *
-   * @return false if the lease has ended here, or does not exist: then a command has to tell
+   * Renews a lease locally, without a log entry. The caller must just have confirmed leadership with a linearizable read; otherwise a deposed leader could acknowledge a renewal that its successor does not honor. An expired lease is never renewed locally, because its revocation may already be in flight.
+   * @return false if this node is not a ready leader, or the lease is expired or unknown; the renewal must then go through the log
    */
   public boolean renewHere(long id) {
     LeaseTable.Lease lease = state.leases().get(id);
-    if (!isReady || lease == null || clock.isOver(id, nanos.getAsLong())) {
+    if (!isReady || lease == null || clock.isExpired(id, nanos.getAsLong())) {
       return false;
     }
     renew(lease);
     return true;
   }
 
-  /** The role of this node has changed. */
+  /**
+   * Handles a change of this node's role, term or leader.
+   */
   public void roleChanged(RoleChange next) {
     boolean begins =
         next.role() == Role.LEADER && (role.role() != Role.LEADER || role.term() != next.term());
@@ -241,10 +260,10 @@ public final class EtcdMachine implements StateMachine {
       return;
     }
     isCatchingUp = true;
-    RoleChange asked = role;
+    RoleChange roleAtRead = role;
     var unused =
         group
-            .read(() -> caughtUp(asked))
+            .read(() -> caughtUp(roleAtRead))
             .whenComplete(
                 (done, failed) -> {
                   if (failed != null) {
@@ -253,8 +272,10 @@ public final class EtcdMachine implements StateMachine {
                 });
   }
 
-  private boolean caughtUp(RoleChange asked) {
-    if (asked.equals(role) && role.role() == Role.LEADER && !isReady) {
+  private boolean caughtUp(RoleChange roleAtRead) {
+    if (roleAtRead.equals(role) && role.role() == Role.LEADER && !isReady) {
+      // Local renewals are not replicated, so the previous leader may have renewed any lease just
+      // before the failover. Restarting every TTL ensures that none expires early.
       long now = nanos.getAsLong();
       clock.clear();
       revoking.clear();
@@ -267,27 +288,31 @@ public final class EtcdMachine implements StateMachine {
     return recovered.complete(null);
   }
 
-  /** Whether a lease has ended and is not revoked yet. */
+  /**
+   * Returns whether any lease has expired but has not been revoked yet.
+   */
   public boolean hasEndedLeases() {
-    return !clock.over(nanos.getAsLong(), 1).isEmpty();
+    return !clock.expiredIds(nanos.getAsLong(), 1).isEmpty();
   }
 
-  /** Time has passed. */
+  /**
+   * Runs periodic work: frees compacted history, sends watch progress notifications and, on the leader, revokes expired leases.
+   */
   public void tick() {
-    state.keys().reclaim(RECLAIMED_MAX);
+    state.keys().reclaim(RECLAIM_BATCH);
     watches.tick();
     catchUp();
     if (!isReady || group == null) {
       return;
     }
-    List<Long> over = clock.over(nanos.getAsLong(), REVOKED_MAX + revoking.size());
-    for (long lease : over) {
-      LeaseTable.Lease ended = state.leases().get(lease);
-      if (ended != null && revoking.add(lease)) {
+    List<Long> expiredIds = clock.expiredIds(nanos.getAsLong(), REVOKE_BATCH + revoking.size());
+    for (long lease : expiredIds) {
+      LeaseTable.Lease expired = state.leases().get(lease);
+      if (expired != null && revoking.add(lease)) {
         byte[] command =
             Command.expire(
                 role.term(),
-                ended.renewals(),
+                expired.renewals(),
                 LeaseRevokeRequest.newBuilder().setID(lease).build());
         var unused =
             group

@@ -28,43 +28,53 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The replicated state: keys and leases. A command has the same result on every node, and changes
- * nothing if it is refused.
- *
+ * The replicated state: keys, leases, alarms and members. Commands are deterministic, so they have the same result on every node. A rejected command changes nothing.
  * @hidden
  */
 @Internal
 public final class EtcdState {
-  /** The longest time to live of a lease. */
+  /**
+   * The maximum TTL of a lease.
+   */
   public static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
   private final KeySpace keys = new KeySpace();
   private final LeaseTable leases;
   private final AlarmTable alarms = new AlarmTable();
 
-  /** What the members have told about themselves, by id. */
+  /**
+   * The published names and URLs of the members, by member id.
+   */
   private final TreeMap<Long, Member> members = new TreeMap<>(Long::compareUnsigned);
 
   public EtcdState(LeaseTable.Timer timer) {
     leases = new LeaseTable(timer);
   }
 
-  /** All keys. */
+  /**
+   * Returns the key space.
+   */
   public KeySpace keys() {
     return keys;
   }
 
-  /** All leases. */
+  /**
+   * Returns the lease table.
+   */
   public LeaseTable leases() {
     return leases;
   }
 
-  /** All alarms. */
+  /**
+   * Returns the alarm table.
+   */
   public AlarmTable alarms() {
     return alarms;
   }
 
-  /** The members that have told their names and addresses. */
+  /**
+   * Returns the members that have published their names and URLs.
+   */
   public List<Member> members() {
     return List.copyOf(members.values());
   }
@@ -75,10 +85,9 @@ public final class EtcdState {
   }
 
   /**
-   * Applies a command.
-   *
-   * @param term of its log entry
-   * @return for {@link Result#read}
+   * Applies a committed command.
+   * @param term the term of the command's log entry
+   * @return the encoded result, which {@link Result#read} decodes
    */
   public byte[] apply(long term, ByteBuffer command) {
     int kind = command.get();
@@ -106,6 +115,7 @@ public final class EtcdState {
             case Command.LEASE_REVOKE ->
                 revoke(Command.parse(LeaseRevokeRequest.parser(), command));
             case Command.EXPIRE -> {
+              // Reject a stale expiry; see "Lease expiry" in EtcdMachine.
               if (command.getLong() != term) {
                 throw EtcdError.NOT_LEADER.refused();
               }
@@ -135,14 +145,18 @@ public final class EtcdState {
     }
   }
 
-  /** Deletions and compactions are possible without space. */
+  /**
+   * Rejects a write during a {@code NOSPACE} alarm. Deletions and compactions skip this check, since they are how an operator frees space.
+   */
   private void requireSpace() {
     if (alarms.isRaised(AlarmType.NOSPACE)) {
       throw EtcdError.NO_SPACE.refused();
     }
   }
 
-  /** Answers a transaction that only reads; on any thread. */
+  /**
+   * Executes a read-only transaction. Any thread may call this.
+   */
   public static TxnResponse read(Store store, TxnRequest request) {
     return new Execution(Changes.on(store), id -> false).txn(request);
   }
@@ -160,7 +174,7 @@ public final class EtcdState {
 
   private void commit(Changes changes) {
     if (!changes.written().isEmpty()) {
-      leases.follow(changes);
+      leases.updateAttachments(changes);
       keys.commit(changes);
     }
   }

@@ -20,21 +20,19 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out one request on keys. All that can be refused is refused before the first change, so
- * that no request takes effect in part.
+ * Executes one put, delete or transaction. Writes are staged in {@link Changes}, which the caller commits only on success, so a rejected request never takes partial effect.
  */
 final class Execution {
   private final Changes changes;
-  private final LongPredicate leases;
+  private final LongPredicate leaseExists;
 
   /**
-   * A request.
-   *
-   * @param leases whether a lease exists
+   * Creates the execution of one request.
+   * @param leaseExists tests whether a lease id exists
    */
-  Execution(Changes changes, LongPredicate leases) {
+  Execution(Changes changes, LongPredicate leaseExists) {
     this.changes = changes;
-    this.leases = leases;
+    this.leaseExists = leaseExists;
   }
 
   private ResponseHeader header() {
@@ -48,7 +46,7 @@ final class Execution {
   }
 
   private void requireLease(PutRequest request) {
-    if (request.getLease() != 0 && !leases.test(request.getLease())) {
+    if (request.getLease() != 0 && !leaseExists.test(request.getLease())) {
       throw EtcdError.LEASE_NOT_FOUND.refused();
     }
   }
@@ -105,7 +103,7 @@ final class Execution {
             requireRevision(before, each.getRequestRange().getRevision());
           }
         });
-    return carryOut(decision).setHeader(header()).build();
+    return execute(decision).setHeader(header()).build();
   }
 
   private static void requireRevision(Store store, long revision) {
@@ -118,21 +116,19 @@ final class Execution {
   }
 
   /**
-   * What a transaction does, with those within it: all comparisons are made before the first
-   * change.
-   *
-   * @param inner of each operation; null if it is not a transaction
+   * The branch chosen for a transaction and for its nested transactions. All comparisons are evaluated before the first write.
+   * @param inner for each operation, its decision if it is a nested transaction, otherwise null
    */
   private record Decision(
       boolean succeeded, List<RequestOp> operations, List<@Nullable Decision> inner) {
 
     void visit(Consumer<RequestOp> visitor) {
       for (int i = 0; i < operations.size(); i++) {
-        Decision within = inner.get(i);
-        if (within == null) {
+        Decision nested = inner.get(i);
+        if (nested == null) {
           visitor.accept(operations.get(i));
         } else {
-          within.visit(visitor);
+          nested.visit(visitor);
         }
       }
     }
@@ -149,20 +145,20 @@ final class Execution {
     return new Decision(succeeded, operations, inner);
   }
 
-  private TxnResponse.Builder carryOut(Decision decision) {
+  private TxnResponse.Builder execute(Decision decision) {
     TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(decision.succeeded);
     for (int i = 0; i < decision.operations.size(); i++) {
       RequestOp each = decision.operations.get(i);
       Decision inner = decision.inner.get(i);
-      ResponseOp.Builder answer = response.addResponsesBuilder();
+      ResponseOp.Builder result = response.addResponsesBuilder();
       if (inner != null) {
-        answer.setResponseTxn(carryOut(inner).setHeader(ResponseHeader.getDefaultInstance()));
+        result.setResponseTxn(execute(inner).setHeader(ResponseHeader.getDefaultInstance()));
       } else if (each.hasRequestPut()) {
-        answer.setResponsePut(write(each.getRequestPut()));
+        result.setResponsePut(write(each.getRequestPut()));
       } else if (each.hasRequestDeleteRange()) {
-        answer.setResponseDeleteRange(delete(each.getRequestDeleteRange()));
+        result.setResponseDeleteRange(delete(each.getRequestDeleteRange()));
       } else {
-        answer.setResponseRange(Ranges.range(changes.store(), each.getRequestRange()));
+        result.setResponseRange(Ranges.range(changes.store(), each.getRequestRange()));
       }
     }
     return response;

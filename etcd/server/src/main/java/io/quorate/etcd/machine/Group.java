@@ -3,15 +3,16 @@ package io.quorate.etcd.machine;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The nodes that replicate the state, as one of them sees them. */
+/**
+ * One node's interface to the consensus group that replicates the state.
+ */
 public interface Group {
 
   /** Proposes a command; completes with its result on the state machine's thread. */
   CompletableFuture<byte[]> propose(byte[] command);
 
   /**
-   * Reads, on the state machine's thread, a state in which all is applied that was committed before
-   * this call.
+   * Performs a linearizable read: runs {@code lookup} on the state machine's thread once every command committed before this call has been applied.
    */
   <T> CompletableFuture<T> read(Supplier<T> lookup);
 

@@ -8,7 +8,9 @@ import java.util.TreeMap;
 
 /** A union of ranges. */
 final class KeyRanges {
-  /** The ranges by their first key, none of which overlap; each with its end, empty for no end. */
+  /**
+   * Disjoint ranges, as a map from start key to exclusive end. An empty end means unbounded.
+   */
   private final TreeMap<Key, Optional<Key>> ends = new TreeMap<>();
 
   void add(KeyRange range) {

@@ -7,67 +7,73 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * When the leases end, as this node measures it. Only the leader acts on it. A new one gives each
- * lease its whole time again: it does not know what its predecessor has promised last.
+ * Tracks lease deadlines on this node's monotonic clock. Deadlines are not replicated, and only the leader acts on them. A new leader restarts the full TTL of every lease, because it has no record of the renewals that its predecessor acknowledged locally.
  */
 final class LeaseClock {
   private static final long SECOND_NANOS = 1_000_000_000;
 
-  /** A lease and the time at which it ends. */
-  private record End(long nanos, long lease) implements Comparable<End> {
+  private record Deadline(long nanos, long lease) implements Comparable<Deadline> {
     @Override
-    public int compareTo(End that) {
+    public int compareTo(Deadline that) {
       int order = Long.compare(nanos - that.nanos, 0);
       return order != 0 ? order : Long.compare(lease, that.lease);
     }
   }
 
-  private final Map<Long, End> ends = new HashMap<>();
-  private final TreeSet<End> order = new TreeSet<>();
+  private final Map<Long, Deadline> deadlines = new HashMap<>();
+  private final TreeSet<Deadline> order = new TreeSet<>();
 
-  /** The lease has its whole time from {@code now} on, and {@code extraNanos} more. */
+  /**
+   * Sets the deadline of a lease to {@code now} plus its TTL plus {@code extraNanos}.
+   */
   void begin(long lease, long ttlSeconds, long now, long extraNanos) {
     end(lease);
-    // Longer than this process runs, and short enough to be compared.
+    // Cap the TTL at about 68 years, so that differences of deadlines cannot overflow.
     long nanos = Math.min(ttlSeconds, Integer.MAX_VALUE) * SECOND_NANOS + extraNanos;
-    End end = new End(now + nanos, lease);
-    ends.put(lease, end);
+    Deadline end = new Deadline(now + nanos, lease);
+    deadlines.put(lease, end);
     order.add(end);
   }
 
   void end(long lease) {
-    End end = ends.remove(lease);
+    Deadline end = deadlines.remove(lease);
     if (end != null) {
       order.remove(end);
     }
   }
 
   void clear() {
-    ends.clear();
+    deadlines.clear();
     order.clear();
   }
 
-  /** Whether a lease has ended, or does not exist. */
-  boolean isOver(long lease, long now) {
-    End end = ends.get(lease);
+  /**
+   * Returns whether a lease has expired or does not exist.
+   */
+  boolean isExpired(long lease, long now) {
+    Deadline end = deadlines.get(lease);
     return end == null || end.nanos - now <= 0;
   }
 
-  /** The whole seconds that are left. */
+  /**
+   * Returns the remaining TTL, rounded down to seconds.
+   */
   long secondsLeft(long lease, long now) {
-    End end = ends.get(lease);
+    Deadline end = deadlines.get(lease);
     return end == null ? 0 : Math.max(0, (end.nanos - now) / SECOND_NANOS);
   }
 
-  /** The leases that have ended, the earliest first; at most {@code max}. */
-  List<Long> over(long now, int max) {
-    List<Long> over = new ArrayList<>();
-    for (End each : order) {
-      if (each.nanos - now > 0 || over.size() == max) {
+  /**
+   * Returns the ids of up to {@code max} expired leases, earliest deadline first.
+   */
+  List<Long> expiredIds(long now, int max) {
+    List<Long> expiredIds = new ArrayList<>();
+    for (Deadline each : order) {
+      if (each.nanos - now > 0 || expiredIds.size() == max) {
         break;
       }
-      over.add(each.lease);
+      expiredIds.add(each.lease);
     }
-    return over;
+    return expiredIds;
   }
 }

@@ -14,14 +14,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All leases with their keys. When they end is not part of the replicated state.
- *
+ * The replicated leases and the keys attached to them. Deadlines are local to each node, and are tracked by a {@link Timer}.
  * @hidden
  */
 @Internal
 public final class LeaseTable {
 
-  /** A lease. */
+  /**
+   * The replicated state of one lease.
+   */
   public static final class Lease {
     private final long id;
     private final long ttlSeconds;
@@ -34,33 +35,47 @@ public final class LeaseTable {
       this.renewals = renewals;
     }
 
-    /** The id. */
+    /**
+     * Returns the lease id.
+     */
     public long id() {
       return id;
     }
 
-    /** How long it lives after it was granted or renewed. */
+    /**
+     * Returns the TTL, which restarts with each renewal.
+     */
     public long ttlSeconds() {
       return ttlSeconds;
     }
 
-    /** How often a command has renewed it. */
+    /**
+     * Returns the number of renewals applied from the log. The leader's local renewals do not count.
+     */
     public long renewals() {
       return renewals;
     }
 
-    /** The keys that are deleted with it, in order. */
+    /**
+     * Returns the attached keys in key order. They are deleted when the lease is revoked.
+     */
     public List<byte[]> keys() {
       return keys.stream().sorted().map(Key::bytes).toList();
     }
   }
 
-  /** Measures the time of leases. */
+  /**
+   * A listener that tracks lease deadlines.
+   */
   public interface Timer {
-    /** A lease was granted or renewed. */
+    /**
+     * Called when a lease is granted, renewed or restored from a snapshot.
+     */
     void begins(Lease lease);
 
-    /** A lease was revoked. */
+    /**
+     * Called when a lease is revoked.
+     */
     void ends(Lease lease);
   }
 
@@ -71,12 +86,16 @@ public final class LeaseTable {
     this.timer = timer;
   }
 
-  /** A lease; null if there is none with this id. */
+  /**
+   * Returns the lease with this id, or null if there is none.
+   */
   public @Nullable Lease get(long id) {
     return leases.get(id);
   }
 
-  /** All leases, by id. */
+  /**
+   * Returns all leases, ordered by id.
+   */
   public Collection<Lease> all() {
     return leases.values();
   }
@@ -106,8 +125,10 @@ public final class LeaseTable {
     leases.clear();
   }
 
-  /** Moves the keys that were written between leases. */
-  void follow(Changes changes) {
+  /**
+   * Detaches each written or deleted key from its previous lease, and attaches it to its new one.
+   */
+  void updateAttachments(Changes changes) {
     Store store = changes.store();
     for (Version each : new ArrayList<>(changes.written())) {
       Version before = store.before(each);

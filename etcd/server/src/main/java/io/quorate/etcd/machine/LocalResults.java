@@ -36,13 +36,14 @@ public final class LocalResults implements StateMachine {
   private final long origin;
   private final AtomicLong lastNumber = new AtomicLong();
 
-  /** Bounded by the proposals and reads that the Raft node admits. */
+  /**
+   * Pending proposals by sequence number. The Raft node's admission limits bound their count.
+   */
   private final Map<Long, CompletableFuture<byte[]>> waiting = new ConcurrentHashMap<>();
 
   /**
    * Wraps the state machine of a node.
-   *
-   * @param origin different for each start of each node
+   * @param origin an id that is unique to this start of this node
    */
   public LocalResults(StateMachine machine, long origin) {
     this.machine = machine;
@@ -55,7 +56,8 @@ public final class LocalResults implements StateMachine {
    * @param group forwards to the leader, and fails with a {@link RaftException}
    */
   public CompletableFuture<byte[]> propose(Group group, byte[] command) {
-    // Only the leader has a result for the first, and the second is stored with unknown fields.
+    // These two are not tagged. Only the leader can compute a remaining TTL, and a published
+    // member is stored with its unknown fields, so the tag would become part of the state.
     if (command[0] == Command.LEASE_TIME_TO_LIVE || command[0] == Command.PUBLISH) {
       return group.propose(command);
     }
@@ -85,14 +87,16 @@ public final class LocalResults implements StateMachine {
           group
               .read(() -> true)
               .whenComplete(
-                  (caughtUp, notRead) ->
-                      complete(number, remote, notRead == null ? cause : unknown(notRead)));
+                  (caughtUp, readFailure) ->
+                      complete(number, remote, readFailure == null ? cause : unknown(readFailure)));
     }
   }
 
-  /** A refused read must not look like a refused proposal, which would be repeated. */
-  private static RaftException unknown(Throwable notRead) {
-    return new RaftException.Unknown("this node has not applied the command", notRead);
+  /**
+   * Reports a failed read as an unknown outcome. If it looked like a rejected proposal, the caller would retry a command that may be committed, and apply it twice.
+   */
+  private static RaftException unknown(Throwable readFailure) {
+    return new RaftException.Unknown("this node has not applied the command", readFailure);
   }
 
   private void complete(long number, byte @Nullable [] value, @Nullable Throwable failure) {

@@ -7,34 +7,40 @@ import io.quorate.etcd.api.TxnRequest;
 import java.util.List;
 
 /**
- * How much memory requests may take.
- *
+ * Estimates how much memory a request adds to the state, for enforcing the storage quota.
  * @hidden
  */
 @Internal
 public final class Quota {
-  /** What a key takes besides its bytes and those of its value, about. */
+  /**
+   * The estimated overhead per key, in addition to the bytes of the key and the value.
+   */
   private static final int KEY_BYTES = 256;
 
-  /** What a lease takes, about. */
+  /**
+   * The estimated size of a lease.
+   */
   public static final long LEASE_BYTES = 64;
 
   private Quota() {}
 
   /**
-   * The default: as in etcd 2 GiB, but no more than half of this process's heap. The other half is
-   * for requests, and for a state that a snapshot replaces.
+   * Returns the default quota: 2 GiB as in etcd, capped at half of the maximum heap. The other half is left for requests, and for holding two states while a snapshot is installed.
    */
   public static long defaultBytes() {
     return Math.min(2L << 30, Runtime.getRuntime().maxMemory() / 2);
   }
 
-  /** What a request may add to the state. */
+  /**
+   * Returns the estimated number of bytes that a put adds.
+   */
   public static long bytesOf(PutRequest request) {
     return (long) KEY_BYTES + request.getKey().size() + request.getValue().size();
   }
 
-  /** What a request may add to the state; 0 if it writes nothing. */
+  /**
+   * Returns the estimated number of bytes that the larger branch adds; 0 if there are no puts.
+   */
   public static long bytesOf(TxnRequest request) {
     return Math.max(bytesOf(request.getSuccessList()), bytesOf(request.getFailureList()));
   }

@@ -17,8 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Answers range requests from a store; on any thread.
- *
+ * Executes range requests against a store. Any thread may call it.
  * @hidden
  */
 @Internal
@@ -26,9 +25,8 @@ public final class Ranges {
   private Ranges() {}
 
   /**
-   * The answer to a request.
-   *
-   * @throws EtcdError.Refused if its revision is compacted, or not there yet
+   * Executes a range request.
+   * @throws EtcdError.Refused if the requested revision is compacted or in the future
    */
   public static RangeResponse range(Store store, RangeRequest request) {
     long revision = request.getRevision() <= 0 ? store.revision() : request.getRevision();
@@ -45,13 +43,13 @@ public final class Ranges {
     if (request.getCountOnly() && isLatest) {
       return response.setCount(store.count(range)).build();
     }
-    Found found = new Found(request, isLatest);
-    store.visit(range, revision, found::add);
-    response.setCount(isLatest ? store.count(range) : found.count);
+    Matches matches = new Matches(request, isLatest);
+    store.visit(range, revision, matches::add);
+    response.setCount(isLatest ? store.count(range) : matches.count);
     if (request.getCountOnly()) {
       return response.build();
     }
-    List<Version> keys = found.sorted();
+    List<Version> keys = matches.sorted();
     long limit = request.getLimit();
     if (limit > 0 && keys.size() > limit) {
       keys = keys.subList(0, (int) limit);
@@ -65,55 +63,62 @@ public final class Ranges {
     return ResponseHeader.newBuilder().setRevision(store.revision()).build();
   }
 
-  /** A key as the API shows it. */
+  /**
+   * Converts a version to the API's {@code KeyValue}, without copying its bytes.
+   */
   public static KeyValue keyValue(Version version, boolean isKeyOnly) {
-    KeyValue.Builder shown =
+    KeyValue.Builder builder =
         KeyValue.newBuilder()
             .setKey(UnsafeByteOperations.unsafeWrap(version.key()))
             .setModRevision(version.modified());
     if (version.isLive()) {
-      shown
+      builder
           .setCreateRevision(version.created())
           .setVersion(version.number())
           .setLease(version.lease());
       if (!isKeyOnly) {
-        shown.setValue(UnsafeByteOperations.unsafeWrap(version.value()));
+        builder.setValue(UnsafeByteOperations.unsafeWrap(version.value()));
       }
     }
-    return shown.build();
+    return builder.build();
   }
 
-  /** What a request selects from the keys of its range. */
-  private static final class Found {
+  /**
+   * Collects the keys of a range that pass the request's filters.
+   */
+  private static final class Matches {
     private final RangeRequest request;
     private final List<Version> keys = new ArrayList<>();
-    private final long keptMax;
+    private final long collectedMax;
 
-    /** Whether the others are counted without a visit. */
-    private final boolean isCounted;
+    /**
+     * Whether the total count is available without a scan, so that the scan may stop at the limit.
+     */
+    private final boolean isCountKnown;
 
     private long count;
 
-    Found(RangeRequest request, boolean isCounted) {
-      this.isCounted = isCounted;
+    Matches(RangeRequest request, boolean isCountKnown) {
+      this.isCountKnown = isCountKnown;
       this.request = request;
       boolean isFiltered =
           request.getMinModRevision() != 0
               || request.getMaxModRevision() != 0
               || request.getMinCreateRevision() != 0
               || request.getMaxCreateRevision() != 0;
-      // Without an order the limit counts first, and only then what is left is sorted.
-      boolean isCut =
+      // Without a sort order or filters, the limit applies before sorting. One extra key is
+      // collected to determine the response's "more" flag.
+      boolean limitsScan =
           request.getLimit() > 0 && request.getSortOrder() == SortOrder.NONE && !isFiltered;
-      keptMax = isCut ? request.getLimit() + 1 : Long.MAX_VALUE;
+      collectedMax = limitsScan ? request.getLimit() + 1 : Long.MAX_VALUE;
     }
 
     boolean add(Version key) {
       count++;
-      if (!request.getCountOnly() && keys.size() < keptMax && passes(key)) {
+      if (!request.getCountOnly() && keys.size() < collectedMax && passes(key)) {
         keys.add(key);
       }
-      return !isCounted || keys.size() < keptMax;
+      return !isCountKnown || keys.size() < collectedMax;
     }
 
     private boolean passes(Version key) {

@@ -14,16 +14,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The rules that a request keeps or breaks whatever the state is. Checked before it is proposed.
- *
+ * Stateless validation of requests, which runs before they are proposed.
  * @hidden
  */
 @Internal
 public final class RequestChecks {
-  /** How many comparisons or operations one list of a transaction may have. */
+  /**
+   * The default limit on the comparisons, and on the operations per branch, of a transaction.
+   */
   public static final int TXN_OPERATIONS_MAX = 128;
 
-  /** The largest command. */
+  /**
+   * The default limit on the size of a command: 1.5 MiB.
+   */
   public static final int REQUEST_BYTES_MAX = 3 << 19;
 
   private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
@@ -36,12 +39,16 @@ public final class RequestChecks {
     }
   }
 
-  /** Refuses a command that is too large to be proposed. */
+  /**
+   * Returns the command, or rejects it if it exceeds {@link #REQUEST_BYTES_MAX}.
+   */
   public static byte[] requireSize(byte[] command) {
     return requireSize(command, REQUEST_BYTES_MAX);
   }
 
-  /** Refuses a command of more than {@code bytesMax} bytes. */
+  /**
+   * Returns the command, or rejects it if it exceeds {@code bytesMax}.
+   */
   public static byte[] requireSize(byte[] command, int bytesMax) {
     if (command.length > bytesMax) {
       throw EtcdError.REQUEST_TOO_LARGE.refused();
@@ -50,9 +57,8 @@ public final class RequestChecks {
   }
 
   /**
-   * Checks a request.
-   *
-   * @throws EtcdError.Refused if it breaks a rule
+   * Validates a request.
+   * @throws EtcdError.Refused if the request is invalid
    */
   public static void check(RangeRequest request) {
     requireKey(request.getKey());
@@ -63,9 +69,8 @@ public final class RequestChecks {
   }
 
   /**
-   * Checks a request.
-   *
-   * @throws EtcdError.Refused if it breaks a rule
+   * Validates a request.
+   * @throws EtcdError.Refused if the request is invalid
    */
   public static void check(PutRequest request) {
     requireKey(request.getKey());
@@ -78,28 +83,28 @@ public final class RequestChecks {
   }
 
   /**
-   * Checks a request.
-   *
-   * @throws EtcdError.Refused if it breaks a rule
+   * Validates a request.
+   * @throws EtcdError.Refused if the request is invalid
    */
   public static void check(DeleteRangeRequest request) {
     requireKey(request.getKey());
   }
 
   /**
-   * Checks a request.
-   *
-   * @throws EtcdError.Refused if it breaks a rule
+   * Validates a request.
+   * @throws EtcdError.Refused if the request is invalid
    */
   public static void check(TxnRequest request) {
     checkWithin(request, TXN_OPERATIONS_MAX);
   }
 
-  /** The same with another limit than {@link #TXN_OPERATIONS_MAX}. */
+  /**
+   * Validates a transaction with a custom limit in place of {@link #TXN_OPERATIONS_MAX}.
+   */
   public static void checkWithin(TxnRequest request, int operationsMax) {
     check(request, operationsMax);
-    written(request.getSuccessList());
-    written(request.getFailureList());
+    checkWriteSet(request.getSuccessList());
+    checkWriteSet(request.getFailureList());
   }
 
   private static void check(TxnRequest request, int operationsMax) {
@@ -131,19 +136,20 @@ public final class RequestChecks {
     }
   }
 
-  /** What a list of operations may write. */
-  private record Written(Set<ByteString> puts, KeyRanges deletes) {}
+  /**
+   * The keys that a list of operations may put, and the ranges that it may delete.
+   */
+  private record WriteSet(Set<ByteString> puts, KeyRanges deletes) {}
 
   /**
-   * Checks that no key is written twice: by two puts, or by a put and a deletion. The two branches
-   * of a transaction exclude each other.
+   * Computes the write set, and rejects a key that is put twice or is both put and deleted. Both branches of a nested transaction may write the same key, since only one of them runs.
    */
-  private static Written written(List<RequestOp> operations) {
-    Written all = new Written(new HashSet<>(), new KeyRanges());
+  private static WriteSet checkWriteSet(List<RequestOp> operations) {
+    WriteSet all = new WriteSet(new HashSet<>(), new KeyRanges());
     for (RequestOp each : operations) {
       if (each.hasRequestDeleteRange()) {
         DeleteRangeRequest delete = each.getRequestDeleteRange();
-        // As in etcd, a deletion without an end may follow a put of one of its keys.
+        // As in etcd, the deletion of an unbounded range does not count as a conflict.
         if (!delete.getRangeEnd().equals(NO_END)) {
           all.deletes.add(
               KeyRange.of(delete.getKey().toByteArray(), delete.getRangeEnd().toByteArray()));
@@ -152,8 +158,8 @@ public final class RequestChecks {
     }
     for (RequestOp each : operations) {
       if (each.hasRequestTxn()) {
-        Written then = written(each.getRequestTxn().getSuccessList());
-        Written otherwise = written(each.getRequestTxn().getFailureList());
+        WriteSet then = checkWriteSet(each.getRequestTxn().getSuccessList());
+        WriteSet otherwise = checkWriteSet(each.getRequestTxn().getFailureList());
         then.puts.forEach(key -> put(all, key));
         otherwise.puts.stream()
             .filter(key -> !then.puts.contains(key))
@@ -170,7 +176,7 @@ public final class RequestChecks {
     return all;
   }
 
-  private static void put(Written all, ByteString key) {
+  private static void put(WriteSet all, ByteString key) {
     byte[] bytes = key.toByteArray();
     if (!all.puts.add(key) || all.deletes.contains(bytes)) {
       throw EtcdError.DUPLICATE_KEY.refused();

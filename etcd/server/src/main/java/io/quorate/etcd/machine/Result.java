@@ -4,7 +4,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 
-/** Results of commands: a zero and the response, or the number of an {@link EtcdError}. */
+/**
+ * Encodes the result of a command: either a zero byte followed by the protobuf response, or a single byte that identifies an {@link EtcdError}.
+ */
 public final class Result {
   private Result() {}
 
@@ -19,9 +21,8 @@ public final class Result {
   }
 
   /**
-   * The response.
-   *
-   * @throws EtcdError.Refused if the command was refused
+   * Decodes the response in a result.
+   * @throws EtcdError.Refused if the command was rejected
    */
   public static <T> T read(byte[] result, Parser<T> parser) {
     if (result[0] != 0) {

@@ -16,10 +16,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The watchers of one stream. Nothing is queued for a client that reads slowly: its watchers fall
- * behind, and are sent the history later. If that is compacted meanwhile, they are cancelled. Used
- * on the state machine's thread.
- *
+ * The watchers that are multiplexed on one watch stream. Confined to the state machine's thread.
+ * 
+ * <p>Events are never buffered for a slow client. Its watchers become <em>unsynced</em>, and catch up from the store's history when the client is ready again. A watcher must not skip an event silently, so it is cancelled if the history that it needs has been compacted by then.
  * @hidden
  */
 @Internal
@@ -27,18 +26,28 @@ public final class WatchStream {
   private static final byte[] FIRST_KEY = {0};
   private static final long NO_WATCHER = -1;
 
-  /** A response is sent once it has this size, at the end of a revision. */
+  /**
+   * The size at which a batch of events is ended, at the next revision boundary.
+   */
   private static final int RESPONSE_BYTES = 1 << 20;
 
-  /** How many changes are looked at before the next command has its turn; takes about 1 ms. */
+  /**
+   * The number of changes to scan before yielding the thread to commands; takes about 1 ms.
+   */
   private static final int CHANGES_MAX = 20_000;
 
-  /** Takes the responses of a stream to its client. */
+  /**
+   * The sink that delivers a stream's responses to its client.
+   */
   public interface Outlet {
-    /** Whether a response would be sent without waiting. */
+    /**
+     * Returns whether flow control allows another response to be sent.
+     */
     boolean isReady();
 
-    /** Sends a response; its header has the revision only. */
+    /**
+     * Sends a response, whose header contains only the revision.
+     */
     void send(WatchResponse response);
   }
 
@@ -46,17 +55,25 @@ public final class WatchStream {
   private final Outlet outlet;
   private final Map<Long, Watcher> watchers = new HashMap<>();
 
-  /** Those with events that are not sent yet; the others have seen all that concerns them. */
-  private final Set<Watcher> behind = new LinkedHashSet<>();
+  /**
+   * The watchers that may have unsent events. All others are up to date.
+   */
+  private final Set<Watcher> unsynced = new LinkedHashSet<>();
 
-  /** Those that were cancelled by a compaction: the client still has to cancel them itself. */
-  private final Set<Long> ended = new HashSet<>();
+  /**
+   * The ids of watchers cancelled by a compaction, reserved until the client cancels them too.
+   */
+  private final Set<Long> compactedIds = new HashSet<>();
 
-  /** Whether the client wants to know up to which revision everything was sent. */
+  /**
+   * Whether a progress request is pending. It waits until all watchers are synced.
+   */
   private boolean wantsProgress;
 
-  /** Whether the history is being searched, and goes on after the next commands. */
-  private boolean isSearching;
+  /**
+   * Whether a history scan has yielded the thread and is scheduled to resume.
+   */
+  private boolean isScanScheduled;
 
   private long nextId;
 
@@ -65,7 +82,9 @@ public final class WatchStream {
     this.outlet = outlet;
   }
 
-  /** Handles a request of the client. */
+  /**
+   * Handles a create, cancel or progress request.
+   */
   public void request(WatchRequest request) {
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> create(request.getCreateRequest());
@@ -82,10 +101,10 @@ public final class WatchStream {
     return WatchResponse.newBuilder().setHeader(Ranges.header(watches.store())).setWatchId(watcher);
   }
 
-  private void create(WatchCreateRequest wanted) {
-    byte[] key = wanted.getKey().isEmpty() ? FIRST_KEY : wanted.getKey().toByteArray();
-    KeyRange range = KeyRange.of(key, wanted.getRangeEnd().toByteArray());
-    long id = wanted.getWatchId();
+  private void create(WatchCreateRequest spec) {
+    byte[] key = spec.getKey().isEmpty() ? FIRST_KEY : spec.getKey().toByteArray();
+    KeyRange range = KeyRange.of(key, spec.getRangeEnd().toByteArray());
+    long id = spec.getWatchId();
     if (range.isEmpty()) {
       refuse("mvcc: watcher range is empty");
       return;
@@ -101,11 +120,11 @@ public final class WatchStream {
       id = nextId++;
     }
     long revision = watches.store().revision();
-    long from = wanted.getStartRevision() == 0 ? revision + 1 : wanted.getStartRevision();
-    Watcher watcher = new Watcher(this, id, range, wanted, from);
-    watcher.toldNanos = watches.nanos();
+    long from = spec.getStartRevision() == 0 ? revision + 1 : spec.getStartRevision();
+    Watcher watcher = new Watcher(this, id, range, spec, from);
+    watcher.lastSentNanos = watches.nanos();
     if (from <= revision) {
-      behind.add(watcher);
+      unsynced.add(watcher);
     }
     watchers.put(id, watcher);
     watches.index().add(watcher);
@@ -114,7 +133,7 @@ public final class WatchStream {
   }
 
   private boolean isTaken(long id) {
-    return watchers.containsKey(id) || ended.contains(id);
+    return watchers.containsKey(id) || compactedIds.contains(id);
   }
 
   private void refuse(String why) {
@@ -127,71 +146,74 @@ public final class WatchStream {
     if (watcher != null) {
       remove(watcher);
     }
-    if (watcher != null || ended.remove(id)) {
+    if (watcher != null || compactedIds.remove(id)) {
       outlet.send(response(id).setCanceled(true).build());
     }
   }
 
   private void remove(Watcher watcher) {
     watchers.remove(watcher.id);
-    behind.remove(watcher);
+    unsynced.remove(watcher);
     watches.index().remove(watcher);
   }
 
   void reportProgress(long due) {
     for (Watcher watcher : watchers.values()) {
-      if (watcher.wanted.getProgressNotify()
-          && !behind.contains(watcher)
+      if (watcher.spec.getProgressNotify()
+          && !unsynced.contains(watcher)
           && !isAhead(watcher)
-          && watcher.toldNanos - due <= 0
+          && watcher.lastSentNanos - due <= 0
           && outlet.isReady()) {
-        watcher.toldNanos = watches.nanos();
+        watcher.lastSentNanos = watches.nanos();
         outlet.send(response(watcher.id).build());
       }
     }
   }
 
-  /** There is an event for a watcher. Nothing before it concerns one that was not behind. */
-  void hasEvent(Watcher watcher, long revision) {
-    if (behind.add(watcher)) {
+  /**
+   * Marks a watcher as unsynced because of an event. If it was synced until now, it has no earlier unsent events, so its scan can start at this revision.
+   */
+  void markUnsynced(Watcher watcher, long revision) {
+    if (unsynced.add(watcher)) {
       watcher.next = revision;
     }
   }
 
   /**
-   * The state was replaced.
-   *
-   * @param seen the last revision before
+   * Sends the events that the watchers missed because a snapshot replaced the state.
+   * @param seen the latest revision before the snapshot was installed
    */
-  void lookAgain(long seen) {
+  void resync(long seen) {
     for (Watcher watcher : watchers.values()) {
-      if (!behind.contains(watcher)) {
+      if (!unsynced.contains(watcher)) {
         watcher.next = Math.max(watcher.next, seen + 1);
       }
       if (watcher.next <= watches.store().revision()) {
-        behind.add(watcher);
+        unsynced.add(watcher);
       }
     }
     send();
   }
 
-  /** Sends events as long as the client takes them, one response to each watcher in turn. */
+  /**
+   * Sends pending events, round-robin among the watchers, for as long as flow control allows.
+   */
   public void send() {
-    if (isSearching) {
+    if (isScanScheduled) {
       return;
     }
     int left = CHANGES_MAX;
-    while (!behind.isEmpty() && outlet.isReady()) {
+    while (!unsynced.isEmpty() && outlet.isReady()) {
       if (left <= 0) {
-        isSearching = true;
-        watches.later(this::goOn);
+        isScanScheduled = true;
+        watches.later(this::resumeScan);
         return;
       }
-      Watcher next = behind.iterator().next();
-      behind.remove(next);
+      Watcher next = unsynced.iterator().next();
+      unsynced.remove(next);
       left -= sendNext(next, left);
     }
-    if (wantsProgress && behind.isEmpty()) {
+    if (wantsProgress && unsynced.isEmpty()) {
       wantsProgress = false;
       if (watchers.values().stream().noneMatch(this::isAhead)) {
         outlet.send(response(NO_WATCHER).build());
@@ -212,17 +234,19 @@ public final class WatchStream {
     return !watchers.isEmpty();
   }
 
-  private void goOn() {
-    isSearching = false;
+  private void resumeScan() {
+    isScanScheduled = false;
     send();
   }
 
-  /** Sends one response, if there is any; returns how many changes it has looked at. */
+  /**
+   * Sends a watcher's next batch of events, if any. Returns the number of changes scanned.
+   */
   private int sendNext(Watcher watcher, int changesMax) {
     Store store = watches.store();
     if (watcher.next < store.compacted()) {
       remove(watcher);
-      ended.add(watcher.id);
+      compactedIds.add(watcher.id);
       outlet.send(
           WatchResponse.newBuilder()
               .setWatchId(watcher.id)
@@ -235,43 +259,45 @@ public final class WatchStream {
     long[] last = {watcher.next - 1};
     int[] bytes = {0};
     int[] seen = {0};
-    boolean[] isCut = {false};
+    boolean[] isTruncated = {false};
     store.visitChanges(
         watcher.range,
         watcher.next,
         change -> {
           if (change.modified() != last[0]
               && (bytes[0] >= RESPONSE_BYTES || seen[0] >= changesMax)) {
-            isCut[0] = true;
+            isTruncated[0] = true;
             return false;
           }
           seen[0]++;
           last[0] = change.modified();
-          if (watcher.sees(change)) {
+          if (watcher.matches(change)) {
             Event event = watcher.event(store, change);
             bytes[0] += event.getSerializedSize();
             events.add(event);
           }
           return true;
         });
-    watcher.next = isCut[0] ? last[0] + 1 : store.revision() + 1;
-    if (isCut[0]) {
-      behind.add(watcher);
+    watcher.next = isTruncated[0] ? last[0] + 1 : store.revision() + 1;
+    if (isTruncated[0]) {
+      unsynced.add(watcher);
     }
     if (!events.isEmpty()) {
-      watcher.toldNanos = watches.nanos();
+      watcher.lastSentNanos = watches.nanos();
       sendAll(watcher, events);
     }
     return seen[0];
   }
 
-  /** Divides the events if the client allows it and they are too large for one response. */
+  /**
+   * Sends a batch of events, in fragments if it is too large and the client allows that.
+   */
   private void sendAll(Watcher watcher, List<Event> events) {
     WatchResponse.Builder next = response(watcher.id);
     int bytes = 0;
     for (Event event : events) {
       int size = event.getSerializedSize();
-      if (watcher.wanted.getFragment() && bytes > 0 && bytes + size > RESPONSE_BYTES) {
+      if (watcher.spec.getFragment() && bytes > 0 && bytes + size > RESPONSE_BYTES) {
         outlet.send(next.setFragment(true).build());
         next = response(watcher.id);
         bytes = 0;
@@ -282,11 +308,13 @@ public final class WatchStream {
     outlet.send(next.build());
   }
 
-  /** The client has gone. */
+  /**
+   * Closes the stream and removes its watchers.
+   */
   public void close() {
     watchers.values().forEach(watches.index()::remove);
     watchers.clear();
-    behind.clear();
+    unsynced.clear();
     watches.remove(this);
   }
 }

@@ -7,33 +7,41 @@ import io.quorate.etcd.store.KeyRange;
 import io.quorate.etcd.store.Store;
 import io.quorate.etcd.store.Version;
 
-/** What one watcher wants to see, and what it has seen. */
+/**
+ * One watch on a key range: its options and its position in the history.
+ */
 final class Watcher {
   final WatchStream stream;
   final long id;
   final KeyRange range;
-  final WatchCreateRequest wanted;
+  final WatchCreateRequest spec;
 
-  /** All events before this revision were sent. */
+  /**
+   * The next revision to send. All earlier events have been sent.
+   */
   long next;
 
-  /** When something was sent last, for progress reports. */
-  long toldNanos;
+  /**
+   * The time of the last response, for scheduling progress notifications.
+   */
+  long lastSentNanos;
 
-  Watcher(WatchStream stream, long id, KeyRange range, WatchCreateRequest wanted, long next) {
+  Watcher(WatchStream stream, long id, KeyRange range, WatchCreateRequest spec, long next) {
     this.stream = stream;
     this.id = id;
     this.range = range;
-    this.wanted = wanted;
+    this.spec = spec;
     this.next = next;
   }
 
-  /** Whether a change is to be sent. */
-  boolean sees(Version change) {
-    FilterType left = change.isLive() ? FilterType.NOPUT : FilterType.NODELETE;
+  /**
+   * Returns whether a change is unsent, in the watched range, and not filtered out.
+   */
+  boolean matches(Version change) {
+    FilterType excludingFilter = change.isLive() ? FilterType.NOPUT : FilterType.NODELETE;
     return change.modified() >= next
         && range.contains(change.key())
-        && !wanted.getFiltersList().contains(left);
+        && !spec.getFiltersList().contains(excludingFilter);
   }
 
   Event event(Store store, Version change) {
@@ -41,9 +49,9 @@ final class Watcher {
         Event.newBuilder()
             .setType(change.isLive() ? Event.EventType.PUT : Event.EventType.DELETE)
             .setKv(Ranges.keyValue(change, false));
-    // A key that a transaction deletes and creates again has none, as in etcd.
+    // As in etcd, a key that one transaction deletes and recreates has no previous value.
     boolean isCreated = change.isLive() && change.created() == change.modified();
-    Version before = wanted.getPrevKv() && !isCreated ? store.beforeRevision(change) : null;
+    Version before = spec.getPrevKv() && !isCreated ? store.beforeRevision(change) : null;
     if (before != null) {
       event.setPrevKv(Ranges.keyValue(before, false));
     }

@@ -14,14 +14,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the watchers of a key: those of the key itself, then those of its prefixes, by one lookup
- * for each length that any watched prefix has. Only watchers of other ranges are looked at one by
- * one.
+ * An index from a key to its watchers. Single-key watchers take one hash lookup, and prefix watchers take one for each distinct prefix length. Only watchers of other ranges are scanned linearly.
  */
 final class WatcherIndex {
   private final Map<Key, Set<Watcher>> keys = new HashMap<>();
 
-  /** By length. */
+  /**
+   * The prefix watchers, by prefix length and then by prefix.
+   */
   private final NavigableMap<Integer, Map<Key, Set<Watcher>>> prefixes = new TreeMap<>();
 
   private final Set<Watcher> others = new LinkedHashSet<>();
@@ -66,21 +66,23 @@ final class WatcherIndex {
     }
   }
 
-  /** Passes on the watchers that see a change. */
-  void watching(Version change, Consumer<Watcher> visitor) {
-    pass(keys.get(new Key(change.key())), change, visitor);
+  /**
+   * Visits the watchers that match a change.
+   */
+  void forEachMatching(Version change, Consumer<Watcher> visitor) {
+    visitMatching(keys.get(new Key(change.key())), change, visitor);
     prefixes
         .headMap(change.key().length, true)
         .forEach(
             (length, ofLength) ->
-                pass(ofLength.get(new Key(Arrays.copyOf(change.key(), length))), change, visitor));
-    pass(others, change, visitor);
+                visitMatching(ofLength.get(new Key(Arrays.copyOf(change.key(), length))), change, visitor));
+    visitMatching(others, change, visitor);
   }
 
-  private static void pass(
+  private static void visitMatching(
       @Nullable Set<Watcher> found, Version change, Consumer<Watcher> visitor) {
     if (found != null) {
-      found.stream().filter(watcher -> watcher.sees(change)).forEach(visitor);
+      found.stream().filter(watcher -> watcher.matches(change)).forEach(visitor);
     }
   }
 }

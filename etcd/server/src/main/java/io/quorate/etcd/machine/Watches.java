@@ -26,21 +26,22 @@ public final class Watches {
   private final WatcherIndex index = new WatcherIndex();
   private final Set<WatchStream> streams = new LinkedHashSet<>();
 
-  /** The last revision that was compared with the watchers. */
-  private long seen;
+  /**
+   * The latest revision that has been dispatched to the watchers.
+   */
+  private long dispatchedRevision;
 
   /**
-   * No watchers.
-   *
-   * @param progressNanos after how long without events a watcher that wants it is told the revision
-   * @param later runs tasks on the state machine's thread, with commands in between
+   * Creates an empty set of watchers.
+   * @param progressNanos the initial {@link #progressInterval}
+   * @param later queues a task on the state machine's thread, so that commands can run in between
    */
   Watches(KeySpace keys, LongSupplier nanos, long progressNanos, Executor later) {
     this.keys = keys;
     this.nanos = nanos;
     this.progressNanos = progressNanos;
     this.later = later;
-    seen = keys.latest().revision();
+    dispatchedRevision = keys.latest().revision();
   }
 
   /** Sets how long a watcher with {@code progress_notify} is idle before it is notified. */
@@ -48,7 +49,9 @@ public final class Watches {
     progressNanos = interval.toNanos();
   }
 
-  /** Begins a stream; {@link WatchStream#close} ends it. */
+  /**
+   * Opens a stream, which the caller must {@link WatchStream#close close}.
+   */
   public WatchStream open(WatchStream.Outlet outlet) {
     WatchStream stream = new WatchStream(this, outlet);
     streams.add(stream);
@@ -75,33 +78,37 @@ public final class Watches {
     later.execute(task);
   }
 
-  /** Tells the watchers of what was applied. */
+  /**
+   * Dispatches newly applied changes to their watchers.
+   */
   void applied() {
     Store store = keys.latest();
-    if (store.revision() == seen) {
+    if (store.revision() == dispatchedRevision) {
       return;
     }
-    Set<WatchStream> behind = new LinkedHashSet<>();
+    Set<WatchStream> affected = new LinkedHashSet<>();
     store.visitChanges(
-        seen + 1,
+        dispatchedRevision + 1,
         change -> {
-          index.watching(
+          index.forEachMatching(
               change,
               watcher -> {
-                watcher.stream.hasEvent(watcher, change.modified());
-                behind.add(watcher.stream);
+                watcher.stream.markUnsynced(watcher, change.modified());
+                affected.add(watcher.stream);
               });
           return true;
         });
-    seen = store.revision();
-    behind.forEach(WatchStream::send);
+    dispatchedRevision = store.revision();
+    affected.forEach(WatchStream::send);
   }
 
-  /** The state was replaced by a snapshot: all watchers look for what they have missed. */
+  /**
+   * Resynchronizes all watchers after a snapshot has replaced the state.
+   */
   void restored() {
-    long before = seen;
-    seen = keys.latest().revision();
-    streams.forEach(stream -> stream.lookAgain(before));
+    long before = dispatchedRevision;
+    dispatchedRevision = keys.latest().revision();
+    streams.forEach(stream -> stream.resync(before));
   }
 
   void tick() {

@@ -1,6 +1,5 @@
 /**
- * The replicated state of an etcd node, and what requests do to it: no threads, no clock, no
- * network. Every node applies the same commands with the same results.
+ * The replicated state machine of an etcd node: keys, leases and watches. It owns no threads, clock or network, and every node reaches the same state by applying the same commands.
  */
 @NullMarked
 package io.quorate.etcd.machine;

@@ -6,29 +6,32 @@ import java.util.ArrayDeque;
 import java.util.OptionalLong;
 
 /**
- * Decides when the history is compacted: to keep that of some time, or some number of revisions.
- * Not thread-safe.
+ * Schedules automatic compaction, which retains either a period of history or a number of revisions. Not thread-safe.
  */
 final class AutoCompaction {
   private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
   private static final long CHECK_NANOS = Duration.ofMinutes(5).toNanos();
   private static final int SAMPLES = 10;
 
-  /** The revision at some time. */
+  /**
+   * The revision that was current at a point in time.
+   */
   private record Sample(long nanos, long revision) {}
 
-  private final long keptNanos;
-  private final long keptRevisions;
+  private final long retentionNanos;
+  private final long retentionRevisions;
   private final ArrayDeque<Sample> samples = new ArrayDeque<>();
   private long lastNanos;
 
-  private AutoCompaction(long keptNanos, long keptRevisions, long now) {
-    this.keptNanos = keptNanos;
-    this.keptRevisions = keptRevisions;
+  private AutoCompaction(long retentionNanos, long retentionRevisions, long now) {
+    this.retentionNanos = retentionNanos;
+    this.retentionRevisions = retentionRevisions;
     lastNanos = now;
   }
 
-  /** As the flags want it; nothing is compacted with a retention of 0. */
+  /**
+   * Creates the schedule from the flags. A retention of 0 disables compaction.
+   */
   static AutoCompaction of(Flags flags, long now) {
     return switch (flags.get(Flags.COMPACTION_MODE)) {
       case "periodic" -> new AutoCompaction(duration(flags).toNanos(), 0, now);
@@ -37,7 +40,9 @@ final class AutoCompaction {
     };
   }
 
-  /** A number of hours, or a duration such as 1h30m. */
+  /**
+   * Parses the retention, which is a number of hours or a duration such as 1h30m.
+   */
   private static Duration duration(Flags flags) {
     String text = flags.get(Flags.COMPACTION_RETENTION);
     return text.matches("\\d{1,6}")
@@ -54,28 +59,30 @@ final class AutoCompaction {
         : OptionalLong.empty();
   }
 
-  /** The revision to compact now; 0 for none. */
+  /**
+   * Returns the revision to compact to, or 0 if no compaction is due.
+   */
   long due(long now, long revision) {
-    if (keptRevisions > 0) {
+    if (retentionRevisions > 0) {
       if (now - lastNanos < CHECK_NANOS) {
         return 0;
       }
       lastNanos = now;
-      return Math.max(0, revision - keptRevisions);
+      return Math.max(0, revision - retentionRevisions);
     }
-    return keptNanos == 0 ? 0 : dueByTime(now, revision);
+    return retentionNanos == 0 ? 0 : dueByTime(now, revision);
   }
 
   private long dueByTime(long now, long revision) {
-    long step = Math.min(keptNanos, HOUR_NANOS) / SAMPLES;
+    long step = Math.min(retentionNanos, HOUR_NANOS) / SAMPLES;
     if (samples.isEmpty() || now - samples.getLast().nanos >= step) {
       samples.add(new Sample(now, revision));
     }
-    if (now - lastNanos < Math.min(keptNanos, HOUR_NANOS)) {
+    if (now - lastNanos < Math.min(retentionNanos, HOUR_NANOS)) {
       return 0;
     }
     long due = 0;
-    while (!samples.isEmpty() && now - samples.getFirst().nanos >= keptNanos) {
+    while (!samples.isEmpty() && now - samples.getFirst().nanos >= retentionNanos) {
       due = samples.remove().revision;
       lastNanos = now;
     }

@@ -11,11 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The cluster that a member belongs to.
- *
- * @param id of the cluster
+ * The initial cluster configuration, as given by the flags.
+ * @param id the cluster id
  * @param self the id of this member
- * @param members all, with names and peer URLs
+ * @param members all members, with their names and peer URLs
  */
 record Cluster(long id, long self, List<Member> members) {
 
@@ -48,9 +47,9 @@ record Cluster(long id, long self, List<Member> members) {
     String token = flags.get(Flags.CLUSTER_TOKEN);
     Map<Long, Member> members = new LinkedHashMap<>();
     urls.forEach(
-        (each, its) -> {
-          long id = MemberIds.member(its, token);
-          members.put(id, Member.newBuilder().setID(id).setName(each).addAllPeerURLs(its).build());
+        (each, peerUrls) -> {
+          long id = MemberIds.member(peerUrls, token);
+          members.put(id, Member.newBuilder().setID(id).setName(each).addAllPeerURLs(peerUrls).build());
         });
     if (members.size() < urls.size()) {
       throw flags.wrong(Flags.CLUSTER, "different URLs for each member");
@@ -61,7 +60,9 @@ record Cluster(long id, long self, List<Member> members) {
         List.copyOf(members.values()));
   }
 
-  /** Returns the same cluster, in which this member has another name. */
+  /**
+   * Returns a copy in which this member has the given name.
+   */
   Cluster renamed(String name) {
     return new Cluster(
         id,

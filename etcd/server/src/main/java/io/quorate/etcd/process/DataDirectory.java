@@ -18,8 +18,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of a member while it starts. It is empty, or has a log and a {@link MemberFile}, or
- * has only a log because an earlier release wrote it.
+ * A member's data directory during startup. It is either empty, or contains a log and a {@link MemberFile}, or contains only a log because an earlier release wrote it.
  */
 final class DataDirectory {
   private final Path path;
@@ -53,7 +52,9 @@ final class DataDirectory {
     return flags;
   }
 
-  /** Returns whether the member is one of those with which the cluster began. */
+  /**
+   * Returns whether this member bootstraps a new cluster, as opposed to joining an existing one.
+   */
   boolean isFounder() {
     return switch (flags.get(Flags.CLUSTER_STATE)) {
       case "new" -> true;
@@ -92,7 +93,7 @@ final class DataDirectory {
   }
 
   /**
-   * Adds the missing file to a directory of an earlier release, unless the flags lack its peers.
+   * Adds the {@link MemberFile} to a directory that an earlier release wrote. Skipped if the cluster has other members but {@code --initial-cluster} is not set, since the file would then omit them.
    */
   void upgrade(RaftNode node) throws IOException {
     if (file == null

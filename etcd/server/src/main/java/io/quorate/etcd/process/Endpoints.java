@@ -47,7 +47,9 @@ final class Endpoints {
         .build();
   }
 
-  /** The other members accept only a certificate with this member's name. */
+  /**
+   * Fails fast unless the certificate names this member, since its peers would reject it.
+   */
   private static void requireName(Flags flags, Path certificate, String name) throws IOException {
     try (InputStream pem = Files.newInputStream(certificate)) {
       X509Certificate own =

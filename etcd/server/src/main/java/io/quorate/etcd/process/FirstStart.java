@@ -16,8 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides the lineage of a member that starts on an empty directory. Its flags do not show whether
- * the cluster was restored, so it asks the other members.
+ * Determines the lineage of a member that starts on an empty directory. The lineage identifies the backup from which the cluster was restored, and is empty if there was none. The flags do not contain it, so the member queries its peers.
  */
 final class FirstStart {
   private static final Logger log = LoggerFactory.getLogger(FirstStart.class);
@@ -27,17 +26,15 @@ final class FirstStart {
   private FirstStart() {}
 
   /**
-   * Returns the file for the directory. A member that joins an existing cluster waits until a peer
-   * responds.
-   *
-   * @throws IOException if it would found a cluster beside a restored member
+   * Returns the member file to store in the data directory. A member that joins an existing cluster waits until a peer responds.
+   * @throws IOException if the member is to bootstrap a cluster, but some peers were restored from a backup and no lineage has a majority
    */
   static MemberFile decide(Flags flags, boolean isFounder, GrpcTransport transport, int peers)
       throws IOException {
-    return isFounder ? found(flags, transport, peers) : join(flags, transport, peers);
+    return isFounder ? bootstrap(flags, transport, peers) : join(flags, transport, peers);
   }
 
-  private static MemberFile found(Flags flags, GrpcTransport transport, int peers)
+  private static MemberFile bootstrap(Flags flags, GrpcTransport transport, int peers)
       throws IOException {
     Collection<String> lineages = Lineage.ofPeers(transport).values();
     Optional<String> common = ofMajority(lineages, peers);
@@ -50,7 +47,8 @@ final class FirstStart {
               + " Restore the same snapshot on this member too, or start all restored members"
               + " before this one");
     }
-    // As a founder it could vote for a leader whose log does not begin with the snapshot.
+    // The peers were restored, so join them instead of bootstrapping. As an initial voter with an
+    // empty log, this member could help elect a leader that lacks the restored state.
     return MemberFile.of(flags.with(Map.of(Flags.CLUSTER_STATE, "existing")), common.get());
   }
 

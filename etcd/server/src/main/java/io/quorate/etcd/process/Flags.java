@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The flags of a node. Names, defaults and environment variables are etcd's; a flag wins over its
- * variable.
+ * The command-line flags of a node. Names, defaults and environment variables are the same as etcd's. A flag takes precedence over its environment variable.
  */
 final class Flags {
   static final String NAME = "name";
@@ -194,23 +193,23 @@ final class Flags {
     };
   }
 
-  long number(String name, long least) {
+  long number(String name, long min) {
     try {
       long value = Long.parseLong(get(name));
-      if (value >= least) {
+      if (value >= min) {
         return value;
       }
-    } catch (NumberFormatException notOne) {
-      // Said below.
+    } catch (NumberFormatException malformed) {
+      // Reported below.
     }
-    throw wrong(name, "a number from %d on".formatted(least));
+    throw wrong(name, "a number from %d on".formatted(min));
   }
 
-  int number(String name, int least, int most) {
-    if (number(name, least) > most) {
-      throw wrong(name, "a number from %d to %d".formatted(least, most));
+  int number(String name, int min, int max) {
+    if (number(name, min) > max) {
+      throw wrong(name, "a number from %d to %d".formatted(min, max));
     }
-    return (int) number(name, least);
+    return (int) number(name, min);
   }
 
   /** Reads a duration of up to a century in Go's notation, such as 1h30m or 250ms. */

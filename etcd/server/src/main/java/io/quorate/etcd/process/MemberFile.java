@@ -41,7 +41,9 @@ record MemberFile(int version, Map<String, String> flags, String lineage) {
     return new MemberFile(VERSION, kept, lineage);
   }
 
-  /** Returns null if the directory has none. */
+  /**
+   * Reads the file from a data directory; returns null if it does not exist.
+   */
   static @Nullable MemberFile read(Path directory) throws IOException {
     Path file = directory.resolve(NAME);
     if (!Files.exists(file)) {
@@ -73,9 +75,8 @@ record MemberFile(int version, Map<String, String> flags, String lineage) {
   }
 
   /**
-   * Returns the given flags with the stored ones in their place.
-   *
-   * @throws IllegalArgumentException if the given flags are those of another member of the cluster
+   * Returns the given flags, overridden by the stored ones.
+   * @throws IllegalArgumentException if the given flags describe another member of the cluster
    */
   Flags applyTo(Flags given) {
     Flags effective = given.with(flags);

@@ -27,7 +27,7 @@ final class MemberIds {
     try {
       return ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(bytes)).getLong();
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e); // Every Java has it.
+      throw new IllegalStateException(e); // Every Java platform must support this algorithm.
     }
   }
 }

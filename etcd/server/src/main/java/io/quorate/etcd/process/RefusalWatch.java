@@ -12,7 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Explains to the operator why peers refuse this member as one of another cluster. */
+/**
+ * Detects that peers reject this member because they belong to a different cluster, and reports the likely causes to the operator.
+ */
 final class RefusalWatch {
   private static final Logger log = LoggerFactory.getLogger(RefusalWatch.class);
   private static final String CAUSE =
@@ -29,7 +31,9 @@ final class RefusalWatch {
     this.transport = transport;
   }
 
-  /** Completes with instructions once a majority of the voters refuses this member. */
+  /**
+   * Completes with a message for the operator once a majority of the voters rejects this member.
+   */
   CompletableFuture<String> excluded() {
     return excluded;
   }

@@ -23,13 +23,14 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 
 /**
- * Makes the data directory of a new member from a snapshot. All members of a new cluster begin with
- * the same one.
+ * The {@code restore} command, which creates a member's data directory from a snapshot file. All members of the new cluster must be restored from the same snapshot.
  */
 final class Restore {
   private Restore() {}
 
-  /** Returns what was done, to be printed. */
+  /**
+   * Runs the command and returns a summary to print.
+   */
   static String run(List<String> arguments) throws IOException {
     Flags flags = Flags.read(arguments, Map.of(), "FILE");
     Path file = Path.of(flags.operands().getFirst());
@@ -43,21 +44,22 @@ final class Restore {
     if (Files.exists(directory)) {
       throw flags.wrong(Flags.DATA_DIR, "a directory that does not exist yet");
     }
-    check(file);
+    verifyChecksum(file);
     Restoration restoration;
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
       restoration = new Restoration(SnapshotFormat.state(in), cluster.voters());
     }
-    // Nobody can start a member from a directory that is half written.
-    Path whole = directory.toAbsolutePath();
-    Path part = whole.resolveSibling(whole.getFileName() + ".unfinished");
+    // Write to a temporary directory and rename it atomically, so that a crash cannot leave a
+    // partial data directory from which a member could start.
+    Path target = directory.toAbsolutePath();
+    Path part = target.resolveSibling(target.getFileName() + ".unfinished");
     Trash.delete(part);
     try {
       write(part, restoration, cluster.voters());
       MemberFile.of(flags.with(Map.of(Flags.CLUSTER_STATE, "new")), restoration.lineage())
           .write(part);
-      Files.move(part, whole, StandardCopyOption.ATOMIC_MOVE);
-      new FileSystemDisk(whole.resolveSibling("")).syncDirectory();
+      Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+      new FileSystemDisk(target.resolveSibling("")).syncDirectory();
     } finally {
       Trash.delete(part);
     }
@@ -65,9 +67,9 @@ final class Restore {
         .formatted(directory, restoration.keys().revision(), restoration.keys().size());
   }
 
-  private static void check(Path file) throws IOException {
+  private static void verifyChecksum(Path file) throws IOException {
     MessageDigest digest = SnapshotFormat.digest();
-    boolean isSound = false;
+    boolean isValid = false;
     try (InputStream in = Files.newInputStream(file)) {
       byte[] part = new byte[64 << 10];
       long left = Files.size(file) - SnapshotFormat.HASH_BYTES;
@@ -79,10 +81,10 @@ final class Restore {
         digest.update(part, 0, read);
         left -= read;
       }
-      isSound =
+      isValid =
           left == 0 && Arrays.equals(digest.digest(), in.readNBytes(SnapshotFormat.HASH_BYTES));
     }
-    if (!isSound) {
+    if (!isValid) {
       throw new IOException(file + ": damaged, or not a snapshot (SHA-256 checksum mismatch)");
     }
   }

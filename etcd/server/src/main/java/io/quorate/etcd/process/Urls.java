@@ -50,7 +50,9 @@ record Urls(List<URI> all, boolean isEncrypted) {
     return all.stream().map(url -> new InetSocketAddress(host(url), url.getPort())).toList();
   }
 
-  /** The host of the first URL; an IPv6 address without its brackets. */
+  /**
+   * Returns the host of a URL, without the brackets of an IPv6 address.
+   */
   static String host(URI url) {
     String host = url.getHost();
     return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;

@@ -14,7 +14,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What all services have in common: headers, and how calls end. */
+/**
+ * Builds response headers and completes gRPC calls, for all services.
+ */
 final class Calls {
   private static final Logger log = LoggerFactory.getLogger(Calls.class);
 
@@ -28,7 +30,9 @@ final class Calls {
     this.term = term;
   }
 
-  /** The header of a response, complete. */
+  /**
+   * Adds the cluster id, member id and term to a header that has only the revision.
+   */
   ResponseHeader header(ResponseHeader revision) {
     return header(revision.getRevision());
   }
@@ -42,24 +46,27 @@ final class Calls {
         .build();
   }
 
-  /** Completes when the client of a call has gone. */
-  static CompletableFuture<Void> gone(StreamObserver<?> caller) {
-    CompletableFuture<Void> gone = new CompletableFuture<>();
-    ((ServerCallStreamObserver<?>) caller).setOnCancelHandler(() -> gone.complete(null));
-    return gone;
-  }
-
-  /** Ends a call with one response, or with the reason why there is none. */
-  <T> void answer(StreamObserver<T> caller, Supplier<CompletableFuture<T>> call) {
-    answer(caller, call, Calls::error);
+  /**
+   * Returns a future that completes when the call is cancelled or its client disconnects.
+   */
+  static CompletableFuture<Void> cancellation(StreamObserver<?> caller) {
+    CompletableFuture<Void> cancellation = new CompletableFuture<>();
+    ((ServerCallStreamObserver<?>) caller).setOnCancelHandler(() -> cancellation.complete(null));
+    return cancellation;
   }
 
   /**
-   * The same for a service that is itself a client of the others: as in etcd, only the text of
-   * their errors is passed on.
+   * Completes a unary call with the result of {@code call}, or with its error.
    */
-  <T> void answerAsClient(StreamObserver<T> caller, Supplier<CompletableFuture<T>> call) {
-    answer(
+  <T> void respond(StreamObserver<T> caller, Supplier<CompletableFuture<T>> call) {
+    respond(caller, call, Calls::error);
+  }
+
+  /**
+   * Like {@code respond}, but reports every error with status {@code UNKNOWN} and its original message. etcd's lock and election services do this, because they are implemented as etcd clients.
+   */
+  <T> void respondWithUnknownErrors(StreamObserver<T> caller, Supplier<CompletableFuture<T>> call) {
+    respond(
         caller,
         call,
         failed ->
@@ -68,7 +75,7 @@ final class Calls {
                 .asException());
   }
 
-  private static <T> void answer(
+  private static <T> void respond(
       StreamObserver<T> caller,
       Supplier<CompletableFuture<T>> call,
       Function<Throwable, Throwable> error) {
@@ -80,9 +87,9 @@ final class Calls {
     }
     var unused =
         response.whenComplete(
-            (answer, failed) -> {
+            (result, failed) -> {
               if (failed == null) {
-                caller.onNext(answer);
+                caller.onNext(result);
                 caller.onCompleted();
               } else {
                 caller.onError(error.apply(failed));
@@ -90,16 +97,18 @@ final class Calls {
             });
   }
 
-  /** The status of a call that has failed; a failure that nobody expects is logged. */
+  /**
+   * Maps a failure to a gRPC error. An unexpected one is logged and reported as {@code INTERNAL}.
+   */
   static Throwable error(Throwable failed) {
-    Throwable why = failed instanceof CompletionException ? failed.getCause() : failed;
-    if (why instanceof EtcdError.Refused refused) {
+    Throwable cause = failed instanceof CompletionException ? failed.getCause() : failed;
+    if (cause instanceof EtcdError.Refused refused) {
       return refused.why().exception();
     }
-    if (why instanceof StatusRuntimeException answer) {
-      return answer;
+    if (cause instanceof StatusRuntimeException status) {
+      return status;
     }
-    log.error("etcd.call.failed", why);
+    log.error("etcd.call.failed", cause);
     return Status.INTERNAL.withDescription("internal error: see the log of the node").asException();
   }
 }

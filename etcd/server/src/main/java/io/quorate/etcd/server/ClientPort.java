@@ -31,8 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sockets for clients. Like etcd it serves two protocols on each: a connection that begins with
- * the HTTP/2 preface goes to gRPC, any other is HTTP/1.1.
+ * Builds the server that listens for clients. Like etcd, it serves two protocols on each port: a connection that begins with the HTTP/2 preface is gRPC, and any other is HTTP/1.1.
  */
 final class ClientPort extends ForwardingServerBuilder<ClientPort> {
   /** How long a connection may be silent before its first request, or between HTTP requests. */
@@ -54,7 +53,8 @@ final class ClientPort extends ForwardingServerBuilder<ClientPort> {
     builder =
         NettyServerBuilder.forAddress(addresses.getFirst())
             .protocolNegotiator(new Negotiator())
-            // To gRPC an HTTP/1.1 connection is a handshake that never ends.
+            // gRPC sees an HTTP/1.1 connection as an unfinished handshake, and must not time it
+            // out.
             .handshakeTimeout(365, DAYS)
             .permitKeepAliveTime(5, SECONDS)
             .permitKeepAliveWithoutCalls(true);
@@ -123,7 +123,7 @@ final class ClientPort extends ForwardingServerBuilder<ClientPort> {
       connections.add(connection);
       var unused = connection.closeFuture().addListener(closed -> connections.remove(connection));
       if (tls != null) {
-        context.pipeline().addBefore(context.name(), null, encryption(tls, connection));
+        context.pipeline().addBefore(context.name(), null, tlsHandler(tls, connection));
       }
       context.pipeline().addBefore(context.name(), null, idle);
       if (isClosed) {
@@ -160,8 +160,10 @@ final class ClientPort extends ForwardingServerBuilder<ClientPort> {
     }
   }
 
-  /** gRPC clients offer only HTTP/2. Others, such as curl, offer both and need HTTP/1.1 here. */
-  private static SslHandler encryption(SslContext tls, Channel connection) {
+  /**
+   * Returns a TLS handler that prefers HTTP/1.1 in ALPN. gRPC clients offer only HTTP/2, whereas clients such as curl offer both and need the HTTP/1.1 handlers.
+   */
+  private static SslHandler tlsHandler(SslContext tls, Channel connection) {
     SslHandler handler = tls.newHandler(connection.alloc());
     handler
         .engine()

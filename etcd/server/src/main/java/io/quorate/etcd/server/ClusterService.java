@@ -21,14 +21,18 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The members of the cluster. */
+/**
+ * Implements etcd's Cluster service, which lists and changes the membership.
+ */
 final class ClusterService extends ClusterGrpc.ClusterImplBase {
   private final MemberTable members;
   private final Group group;
   private final Calls calls;
   private final Executor threads;
 
-  /** Null where the members are fixed. */
+  /**
+   * Null if the membership is fixed, as it is in an in-process cluster.
+   */
   private volatile @Nullable MemberChanges changes;
 
   ClusterService(MemberTable members, Group group, Calls calls, Executor threads) {
@@ -38,13 +42,15 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     this.calls = calls;
   }
 
-  /** As etcd does, without a revision. */
+  /**
+   * Lists the members. As in etcd, the response header has no revision.
+   */
   @Override
   public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () ->
-            (request.getLinearizable() ? latest() : known())
+            (request.getLinearizable() ? linearizableMembers() : localMembers())
                 .thenApply(
                     all ->
                         MemberListResponse.newBuilder()
@@ -57,7 +63,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     changes = allowed;
   }
 
-  private CompletableFuture<List<Member>> known() {
+  private CompletableFuture<List<Member>> localMembers() {
     MemberChanges allowed = changes;
     return (allowed == null
             ? CompletableFuture.completedFuture(Membership.NONE)
@@ -70,8 +76,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
             group::execute);
   }
 
-  private CompletableFuture<List<Member>> latest() {
-    return group.read(() -> true).thenCompose(current -> known());
+  private CompletableFuture<List<Member>> linearizableMembers() {
+    return group.read(() -> true).thenCompose(current -> localMembers());
   }
 
   private <T> void change(
@@ -83,8 +89,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
               .withDescription("the members of a cluster within one process are fixed")
               .asException());
     } else {
-      calls.answer(
-          caller, () -> latest().thenApplyAsync(all -> change.apply(allowed, all), threads));
+      calls.respond(
+          caller, () -> linearizableMembers().thenApplyAsync(all -> change.apply(allowed, all), threads));
     }
   }
 
@@ -100,7 +106,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
           return MemberAddResponse.newBuilder()
               .setHeader(calls.header(0))
               .setMember(member)
-              .addAllMembers(latest().join())
+              .addAllMembers(linearizableMembers().join())
               .build();
         });
   }
@@ -112,8 +118,9 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         caller,
         (allowed, all) -> {
           allowed.remove(request.getID(), all);
-          if (request.getID() != members.here().getID()) {
-            // Catches up with the change, which is done even if this read fails.
+          if (request.getID() != members.localMember().getID()) {
+            // Wait until this node has applied the removal, which is committed even if the read
+            // fails.
             boolean unused = group.read(() -> true).exceptionally(failed -> false).join();
           }
           return MemberRemoveResponse.newBuilder()
@@ -132,7 +139,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
           allowed.promote(request.getID(), all);
           return MemberPromoteResponse.newBuilder()
               .setHeader(calls.header(0))
-              .addAllMembers(latest().join())
+              .addAllMembers(linearizableMembers().join())
               .build();
         });
   }

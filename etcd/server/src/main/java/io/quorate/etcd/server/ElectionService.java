@@ -26,17 +26,19 @@ import io.quorate.etcd.machine.WatchStream;
 import io.quorate.etcd.store.Version;
 import java.util.concurrent.CompletableFuture;
 
-/** Elections among clients. The leader is the oldest candidate whose lease lives. */
+/**
+ * Implements etcd's Election service: leader election among clients. The leader is the oldest candidate in a {@link LockQueue}.
+ */
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
   private final EtcdMachine machine;
   private final Group group;
-  private final LockQueue turns;
+  private final LockQueue queue;
   private final Calls calls;
 
-  ElectionService(EtcdMachine machine, Group group, LockQueue turns, Calls calls) {
+  ElectionService(EtcdMachine machine, Group group, LockQueue queue, Calls calls) {
     this.machine = machine;
     this.group = group;
-    this.turns = turns;
+    this.queue = queue;
     this.calls = calls;
   }
 
@@ -46,45 +48,45 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
   @Override
   public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> caller) {
-    CompletableFuture<Void> gone = Calls.gone(caller);
-    calls.answerAsClient(
+    CompletableFuture<Void> cancellation = Calls.cancellation(caller);
+    calls.respondWithUnknownErrors(
         caller,
         () ->
-            turns
+            queue
                 .enter(request.getName(), request.getLease(), request.getValue())
-                .thenCompose(place -> lead(request, place, gone)));
+                .thenCompose(waiter -> awaitLeadership(request, waiter, cancellation)));
   }
 
-  private CompletableFuture<CampaignResponse> lead(
-      CampaignRequest request, LockQueue.Place place, CompletableFuture<Void> gone) {
+  private CompletableFuture<CampaignResponse> awaitLeadership(
+      CampaignRequest request, LockQueue.Waiter waiter, CompletableFuture<Void> cancellation) {
     LeaderKey leader =
         LeaderKey.newBuilder()
             .setName(request.getName())
-            .setKey(place.key())
-            .setRev(place.created())
-            .setLease(place.lease())
+            .setKey(waiter.key())
+            .setRev(waiter.created())
+            .setLease(waiter.lease())
             .build();
-    CompletableFuture<?> told =
-        place.value().equals(request.getValue())
+    CompletableFuture<?> proclaimed =
+        waiter.value().equals(request.getValue())
             ? CompletableFuture.completedFuture(null)
             : proclaim(leader, request.getValue());
-    return told.thenCompose(done -> turns.await(request.getName(), place, gone))
+    return proclaimed.thenCompose(done -> queue.await(request.getName(), waiter, cancellation))
         .whenComplete(
-            (since, failed) -> {
+            (revision, failed) -> {
               if (failed != null) {
                 var unused = resign(leader);
               }
             })
         .thenApply(
-            since ->
+            revision ->
                 CampaignResponse.newBuilder()
-                    .setHeader(calls.header(place.entered()))
+                    .setHeader(calls.header(waiter.entered()))
                     .setLeader(leader)
                     .build());
   }
 
   private CompletableFuture<TxnResponse> proclaim(LeaderKey leader, ByteString value) {
-    return turns
+    return queue
         .commit(
             TxnRequest.newBuilder()
                 .addCompare(LockQueue.isCreated(leader.getKey(), leader.getRev()))
@@ -100,7 +102,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
   }
 
   private CompletableFuture<TxnResponse> resign(LeaderKey leader) {
-    return turns.commit(
+    return queue.commit(
         TxnRequest.newBuilder()
             .addCompare(LockQueue.isCreated(leader.getKey(), leader.getRev()))
             .addSuccess(
@@ -117,7 +119,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
   @Override
   public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> caller) {
-    calls.answerAsClient(
+    calls.respondWithUnknownErrors(
         caller,
         () -> {
           require(request.hasLeader());
@@ -132,7 +134,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
   @Override
   public void resign(ResignRequest request, StreamObserver<ResignResponse> caller) {
-    calls.answerAsClient(
+    calls.respondWithUnknownErrors(
         caller,
         () -> {
           require(request.hasLeader());
@@ -147,7 +149,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
   @Override
   public void leader(LeaderRequest request, StreamObserver<LeaderResponse> caller) {
-    calls.answerAsClient(
+    calls.respondWithUnknownErrors(
         caller,
         () ->
             group.read(
@@ -167,7 +169,9 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         .build();
   }
 
-  /** Reports the leaders and their values, as far as the client reads them in time. */
+  /**
+   * Streams changes of the leader and its value. A slow client skips intermediate states.
+   */
   @Override
   public void observe(LeaderRequest request, StreamObserver<LeaderResponse> caller) {
     new Observer(request.getName(), (ServerCallStreamObserver<LeaderResponse>) caller).begin();
@@ -186,7 +190,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     }
 
     void begin() {
-      CompletableFuture<Void> gone = Calls.gone(caller);
+      CompletableFuture<Void> cancellation = Calls.cancellation(caller);
       caller.setOnReadyHandler(() -> group.execute(this::report));
       group.execute(
           () -> {
@@ -198,7 +202,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                         .setKey(LockQueue.from(name))
                         .setRangeEnd(LockQueue.to(name))
                         .build());
-            var unused = gone.thenRun(() -> group.execute(stream::close));
+            var unused = cancellation.thenRun(() -> group.execute(stream::close));
             report();
           });
     }

@@ -29,12 +29,16 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class EtcdMember implements AutoCloseable {
-  /** The group that holds the state. */
+  /**
+   * The id of the Raft group that replicates the state.
+   */
   public static final int GROUP = 0;
 
   private static final long TICK_MILLIS = 100;
 
-  /** What a command in the log has besides the request. */
+  /**
+   * The allowance for a command's framing, in addition to the request.
+   */
   private static final int COMMAND_OVERHEAD_BYTES = 64;
 
   private final RaftServer raft;
@@ -44,7 +48,9 @@ public final class EtcdMember implements AutoCloseable {
   private final EtcdServer server;
   private final ScheduledExecutorService timer;
 
-  /** While this is set, the state machine's thread waits for it. */
+  /**
+   * The latch that blocks the state machine's thread while paused; otherwise null.
+   */
   private volatile @Nullable CountDownLatch paused;
 
   private EtcdMember(
@@ -60,12 +66,11 @@ public final class EtcdMember implements AutoCloseable {
   }
 
   /**
-   * Starts a member.
-   *
-   * @param raft owned, and in the end closed, by the member
-   * @param core options of its Raft node
+   * Starts a member with the default limits.
+   * @param raft the Raft server, which the member owns and closes
+   * @param core the configuration of the Raft node
    * @param voters the initial members
-   * @throws IOException if it cannot listen for clients
+   * @throws IOException if the client port cannot be bound
    */
   public static EtcdMember start(
       EtcdServer.Identity identity,
@@ -77,7 +82,9 @@ public final class EtcdMember implements AutoCloseable {
     return start(identity, raft, core, voters, socket, ServerOptions.defaults());
   }
 
-  /** The same with other limits. */
+  /**
+   * Starts a member with the given limits.
+   */
   public static EtcdMember start(
       EtcdServer.Identity identity,
       RaftServer raft,
@@ -90,7 +97,7 @@ public final class EtcdMember implements AutoCloseable {
     Duration election = core.electionTimeout();
     try {
       EtcdMachine machine = new EtcdMachine(ticker::nanos, election.toNanos());
-      // A leader also accepts what members with the default limit forward.
+      // Never below the default: a leader must accept commands from followers that use it.
       int requestBytesMax = Math.max(options.requestBytesMax(), RequestChecks.REQUEST_BYTES_MAX);
       ReplicaConfig replica =
           ReplicaConfig.of(core, GROUP).commandBytesMax(requestBytesMax + COMMAND_OVERHEAD_BYTES);
@@ -104,7 +111,7 @@ public final class EtcdMember implements AutoCloseable {
       node.onRoleChange(server::roleChanged);
       server.start();
       EtcdMember member = new EtcdMember(raft, node, machine, group, server);
-      member.begin(ticker);
+      member.startTimer(ticker);
       return member;
     } catch (IOException | RuntimeException e) {
       raft.close();
@@ -117,7 +124,7 @@ public final class EtcdMember implements AutoCloseable {
     return election.multipliedBy(2).plusSeconds(5);
   }
 
-  private void begin(Ticker ticker) {
+  private void startTimer(Ticker ticker) {
     var unused =
         timer.scheduleWithFixedDelay(
             () ->
@@ -131,27 +138,37 @@ public final class EtcdMember implements AutoCloseable {
             MILLISECONDS);
   }
 
-  /** Its node in the Raft group. */
+  /**
+   * Returns the member's Raft node.
+   */
   public RaftNode node() {
     return node;
   }
 
-  /** Its state. */
+  /**
+   * Returns the member's state machine.
+   */
   public EtcdMachine machine() {
     return machine;
   }
 
-  /** The group, as this member sees it. */
+  /**
+   * Returns the member's interface to the Raft group.
+   */
   public ServerGroup group() {
     return group;
   }
 
-  /** What clients connect to. */
+  /**
+   * Returns the server that handles client requests.
+   */
   public EtcdServer server() {
     return server;
   }
 
-  /** Stops to answer clients and to apply commands, until {@link #resume}. */
+  /**
+   * Stops serving clients and applying commands until {@link #resume} is called.
+   */
   public void pause() {
     CountDownLatch end = new CountDownLatch(1);
     paused = end;
@@ -166,7 +183,9 @@ public final class EtcdMember implements AutoCloseable {
         });
   }
 
-  /** Goes on after {@link #pause}. */
+  /**
+   * Resumes after {@link #pause}.
+   */
   public void resume() {
     CountDownLatch end = paused;
     if (end != null) {

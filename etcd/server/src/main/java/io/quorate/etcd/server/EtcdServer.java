@@ -23,32 +23,36 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers clients, with a member's machine and group.
- *
+ * The client-facing server of a member: the gRPC services, JSON gateway and status pages.
  * @hidden
  */
 @Internal
 public final class EtcdServer implements AutoCloseable {
-  /** What etcd adds to the largest command, for the parts of a request around it. */
+  /**
+   * The margin by which a gRPC message may exceed the request size limit, as in etcd.
+   */
   private static final int OVERHEAD_BYTES = 512 << 10;
 
   static final int CLOSE_SECONDS = 5;
 
-  /** After how many election timeouts without a leader streams end that want one. */
+  /**
+   * The number of election timeouts without a leader after which streams that require one fail.
+   */
   private static final int ROUNDS_WITHOUT_LEADER = 3;
 
   /**
-   * What a member is.
-   *
-   * @param cluster the id of its cluster
-   * @param id of the member
-   * @param members all of them, with names and the addresses for each other
-   * @param electionTimeout of the group
-   * @param quotaBytes how large the state may be
+   * The identity and basic settings of a member.
+   * @param cluster the cluster id
+   * @param id the member id
+   * @param members the initial members, with their names and peer URLs
+   * @param electionTimeout the Raft election timeout
+   * @param quotaBytes the maximum size of the state
    */
   public record Identity(
       long cluster, long id, List<Member> members, Duration electionTimeout, long quotaBytes) {
-    /** As in etcd one and a half election timeouts, in whole seconds. */
+    /**
+     * Returns the minimum lease TTL: as in etcd, 1.5 election timeouts, rounded up to seconds.
+     */
     long ttlSecondsMin() {
       return electionTimeout.multipliedBy(3).dividedBy(2).plusMillis(999).toSeconds();
     }
@@ -59,7 +63,9 @@ public final class EtcdServer implements AutoCloseable {
   private final WatchService watches;
   private final ClusterService cluster;
 
-  /** For what may take long: all else is done at once by the threads that read from the sockets. */
+  /**
+   * Runs slow or blocking work. Other handlers run directly on the network threads.
+   */
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
   private final Gate gate = new Gate(Runnable::run);
@@ -71,12 +77,14 @@ public final class EtcdServer implements AutoCloseable {
   /** Null for a server without sockets. */
   private final @Nullable ClientPort port;
 
-  private final long patienceNanos;
+  private final long noLeaderTimeoutNanos;
 
-  /** Since when there is no leader, and whether there is none. */
-  private long lostNanos;
+  /**
+   * The time at which the leader was lost; meaningful only while {@code isLeaderless}.
+   */
+  private long leaderLostNanos;
 
-  private boolean isLost;
+  private boolean isLeaderless;
   private boolean isPublishing;
 
   private EtcdServer(
@@ -87,12 +95,12 @@ public final class EtcdServer implements AutoCloseable {
       Executor readers,
       ServerOptions options) {
     this.group = group;
-    patienceNanos = identity.electionTimeout.multipliedBy(ROUNDS_WITHOUT_LEADER).toNanos();
+    noLeaderTimeoutNanos = identity.electionTimeout.multipliedBy(ROUNDS_WITHOUT_LEADER).toNanos();
     members = new MemberTable(machine, identity.members, identity.id, identity.cluster);
     Calls calls = new Calls(members::cluster, identity.id, () -> group.role().term());
     SpaceGuard quota =
         new SpaceGuard(machine, group, identity.id, identity.quotaBytes, options.heap());
-    LockQueue turns = new LockQueue(machine, group, quota);
+    LockQueue queue = new LockQueue(machine, group, quota);
     cluster = new ClusterService(members, group, calls, threads);
     watches = new WatchService(machine, group, calls);
     List<BindableService> services =
@@ -100,8 +108,8 @@ public final class EtcdServer implements AutoCloseable {
             new KvService(machine, group, calls, quota, readers, options),
             new LeaseService(machine, group, calls, quota, identity.ttlSecondsMin()),
             watches,
-            new LockService(turns, calls),
-            new ElectionService(machine, group, turns, calls),
+            new LockService(queue, calls),
+            new ElectionService(machine, group, queue, calls),
             cluster,
             new MaintenanceService(machine, group, calls, members::contains, threads),
             new AuthService());
@@ -138,10 +146,9 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   /**
-   * Serves a member, but does not {@link #start} yet.
-   *
-   * @param builder of the transport
-   * @param readers looks up ranges, which may take long
+   * Creates a server with the default limits, but does not {@link #start} it.
+   * @param builder the gRPC builder that determines the transport
+   * @param readers runs range scans, which may be slow
    */
   public static EtcdServer of(
       ServerBuilder<?> builder,
@@ -152,7 +159,9 @@ public final class EtcdServer implements AutoCloseable {
     return of(builder, identity, machine, group, readers, ServerOptions.defaults());
   }
 
-  /** The same with other limits. */
+  /**
+   * Creates a server with the given limits, but does not {@link #start} it.
+   */
   public static EtcdServer of(
       ServerBuilder<?> builder,
       Identity identity,
@@ -164,15 +173,16 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   /**
-   * Returns the sockets for clients, which serve gRPC and HTTP/1.1.
-   *
-   * @param tls null for none
+   * Returns a builder that serves gRPC and HTTP/1.1 on the given addresses.
+   * @param tls the TLS context, or null for plaintext
    */
   public static ServerBuilder<?> sockets(List<InetSocketAddress> all, @Nullable SslContext tls) {
     return new ClientPort(all, tls);
   }
 
-  /** Begins to answer. */
+  /**
+   * Starts accepting client connections.
+   */
   public void start() throws IOException {
     try {
       server.start();
@@ -182,16 +192,16 @@ public final class EtcdServer implements AutoCloseable {
     }
   }
 
-  /** Tells the other members where clients reach this one. */
+  /**
+   * Sets the client URLs that this member publishes to the cluster.
+   */
   public void advertise(List<String> clientUrls) {
-    members.listensOn(clientUrls);
+    members.setClientUrls(clientUrls);
   }
 
   /**
-   * Lets clients change the members.
-   *
-   * @param isFounder whether it was started with the first members, from which the id of the
-   *     cluster follows
+   * Enables membership changes through the Cluster service.
+   * @param isFounder whether this is an initial member, which can compute the cluster id from its flags; other members read the id from the replicated state
    */
   public void allow(MemberChanges changes, boolean isFounder) {
     cluster.allow(changes);
@@ -201,7 +211,9 @@ public final class EtcdServer implements AutoCloseable {
     }
   }
 
-  /** The port that it listens on. */
+  /**
+   * Returns the client port.
+   */
   public int port() {
     return server.getPort();
   }
@@ -220,32 +232,38 @@ public final class EtcdServer implements AutoCloseable {
     pages.roleChanged(role);
   }
 
-  /** Time has passed; on the state machine's thread. */
+  /**
+   * Runs periodic work on the state machine's thread: fails watch streams that require a leader if there has been none for too long, and publishes this member's name and URLs.
+   */
   public void tick(long nanos) {
     members.refresh();
     boolean hasLeader = group.role().leader() != 0;
-    if (hasLeader || !isLost) {
-      lostNanos = nanos;
+    if (hasLeader || !isLeaderless) {
+      leaderLostNanos = nanos;
     }
-    isLost = !hasLeader;
-    if (isLost && nanos - lostNanos >= patienceNanos) {
-      watches.leaderIsLost();
+    isLeaderless = !hasLeader;
+    if (isLeaderless && nanos - leaderLostNanos >= noLeaderTimeoutNanos) {
+      watches.onLeaderLost();
     }
     if (hasLeader && recovery.isOpen() && !isPublishing && !members.isPublished()) {
       isPublishing = true;
       var unused =
           group
-              .propose(Command.of(members.here()))
+              .propose(Command.of(members.localMember()))
               .whenComplete((done, failed) -> group.execute(() -> isPublishing = false));
     }
   }
 
-  /** Holds all calls up until {@link #resume}, as if the process were stopped. */
+  /**
+   * Suspends all calls until {@link #resume}, as if the process were frozen.
+   */
   public void pause() {
     gate.close();
   }
 
-  /** Goes on after {@link #pause}. */
+  /**
+   * Resumes after {@link #pause}.
+   */
   public void resume() {
     gate.open();
   }

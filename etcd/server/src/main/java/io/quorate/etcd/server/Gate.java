@@ -6,16 +6,20 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Passes tasks on, or keeps them while it is closed. */
+/**
+ * A pausable executor: it delegates tasks while open, and queues them while closed.
+ */
 final class Gate implements Executor {
-  private final Executor tasks;
+  private final Executor delegate;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** What waits; null while the gate is open. */
+  /**
+   * The queued tasks; null while the gate is open.
+   */
   private volatile @Nullable Queue<Runnable> waiting;
 
-  Gate(Executor tasks) {
-    this.tasks = tasks;
+  Gate(Executor delegate) {
+    this.delegate = delegate;
   }
 
   @Override
@@ -32,7 +36,7 @@ final class Gate implements Executor {
         lock.unlock();
       }
     }
-    tasks.execute(task);
+    delegate.execute(task);
   }
 
   void close() {

@@ -29,7 +29,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Keys. Reads use the latest state beside the applying of further commands. */
+/**
+ * Implements etcd's KV service. Writes go through the Raft log. Reads use an immutable {@link Store}, so they can run while later commands are applied.
+ */
 final class KvService extends KVGrpc.KVImplBase {
   private final EtcdMachine machine;
   private final Group group;
@@ -39,9 +41,8 @@ final class KvService extends KVGrpc.KVImplBase {
   private final ServerOptions options;
 
   /**
-   * The service.
-   *
-   * @param readers runs what may take long
+   * Creates the service.
+   * @param readers runs range scans and read-only transactions, which may be slow
    */
   KvService(
       EtcdMachine machine,
@@ -65,34 +66,35 @@ final class KvService extends KVGrpc.KVImplBase {
   }
 
   /**
-   * Reads.
-   *
-   * @param isLocal whether this member's state is enough, however old
-   * @param by where the answer is looked up: a single key at once, more beside other work
+   * Runs a query against the latest store.
+   * @param isSerializable true for a serializable read, which may be stale; false for a linearizable read
+   * @param executor runs the query: inline for a single key, otherwise {@code readers}
    */
-  private <T> CompletableFuture<T> read(boolean isLocal, Executor by, Function<Store, T> answer) {
+  private <T> CompletableFuture<T> read(boolean isSerializable, Executor executor, Function<Store, T> query) {
     CompletableFuture<Store> store =
-        isLocal
+        isSerializable
             ? CompletableFuture.completedFuture(machine.keys().latest())
             : group.read(() -> machine.keys().latest());
-    return store.thenApplyAsync(kept -> answer(kept, answer), by);
+    return store.thenApplyAsync(snapshot -> query(snapshot, query), executor);
   }
 
-  /** A compaction may take away what a read of an old revision has to find: then it reads again. */
-  private <T> T answer(Store store, Function<Store, T> answer) {
-    T found = answer.apply(store);
+  /**
+   * Runs a query, and retries it on the latest store if a compaction ran concurrently. Compaction unlinks old versions in place, so the first result could silently lack keys.
+   */
+  private <T> T query(Store store, Function<Store, T> query) {
+    T found = query.apply(store);
     Store latest = machine.keys().latest();
-    return latest.compacted() == store.compacted() ? found : answer(latest, answer);
+    return latest.compacted() == store.compacted() ? found : query(latest, query);
   }
 
   @Override
   public void range(RangeRequest request, StreamObserver<RangeResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () -> {
           RequestChecks.check(request);
-          Executor by = request.getRangeEnd().isEmpty() ? Runnable::run : readers;
-          return read(request.getSerializable(), by, store -> range(store, request));
+          Executor executor = request.getRangeEnd().isEmpty() ? Runnable::run : readers;
+          return read(request.getSerializable(), executor, store -> range(store, request));
         });
   }
 
@@ -103,7 +105,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void put(PutRequest request, StreamObserver<PutResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () -> {
           RequestChecks.check(request);
@@ -115,7 +117,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () -> {
           RequestChecks.check(request);
@@ -127,13 +129,13 @@ final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void txn(TxnRequest request, StreamObserver<TxnResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () -> {
           RequestChecks.checkWithin(request, options.txnOperationsMax());
           CompletableFuture<TxnResponse> done =
-              ranges(request).allMatch(each -> each.hasRequestRange())
-                  ? read(isLocal(request), readers, store -> EtcdState.read(store, request))
+              operations(request).allMatch(each -> each.hasRequestRange())
+                  ? read(isSerializable(request), readers, store -> EtcdState.read(store, request))
                   : propose(Quota.bytesOf(request), Command.of(request), TxnResponse.parser());
           return done.thenApply(
               response ->
@@ -141,19 +143,21 @@ final class KvService extends KVGrpc.KVImplBase {
         });
   }
 
-  private static boolean isLocal(TxnRequest request) {
-    return ranges(request).allMatch(each -> each.getRequestRange().getSerializable());
+  private static boolean isSerializable(TxnRequest request) {
+    return operations(request).allMatch(each -> each.getRequestRange().getSerializable());
   }
 
-  /** The operations of a transaction and of those within it. */
-  private static Stream<RequestOp> ranges(TxnRequest request) {
+  /**
+   * Returns the operations of both branches, with nested transactions flattened.
+   */
+  private static Stream<RequestOp> operations(TxnRequest request) {
     return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
-        .flatMap(each -> each.hasRequestTxn() ? ranges(each.getRequestTxn()) : Stream.of(each));
+        .flatMap(each -> each.hasRequestTxn() ? operations(each.getRequestTxn()) : Stream.of(each));
   }
 
   @Override
   public void compact(CompactionRequest request, StreamObserver<CompactionResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () ->
             propose(0, Command.of(request), CompactionResponse.parser())

@@ -24,7 +24,9 @@ import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Leases. */
+/**
+ * Implements etcd's Lease service.
+ */
 final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private final EtcdMachine machine;
   private final Group group;
@@ -34,9 +36,8 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private final long ttlSecondsMin;
 
   /**
-   * The service.
-   *
-   * @param ttlSecondsMin a shorter time to live becomes this one
+   * Creates the service.
+   * @param ttlSecondsMin the minimum TTL, to which shorter ones are raised
    */
   LeaseService(
       EtcdMachine machine, Group group, Calls calls, SpaceGuard quota, long ttlSecondsMin) {
@@ -49,16 +50,16 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () -> {
-          LeaseGrantRequest wanted =
+          LeaseGrantRequest grant =
               LeaseGrantRequest.newBuilder()
                   .setID(request.getID() == 0 ? ids.nextLong(1, Long.MAX_VALUE) : request.getID())
                   .setTTL(Math.max(ttlSecondsMin, request.getTTL()))
                   .build();
           return quota
-              .propose(Quota.LEASE_BYTES, Command.of(wanted))
+              .propose(Quota.LEASE_BYTES, Command.of(grant))
               .thenApply(result -> Result.read(result, LeaseGrantResponse.parser()))
               .thenApply(
                   done -> done.toBuilder().setHeader(calls.header(done.getHeader())).build());
@@ -67,7 +68,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () ->
             group
@@ -80,15 +81,15 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   @Override
   public void leaseTimeToLive(
       LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () ->
             group
                 .read(() -> machine.isReady() ? machine.timeToLive(request) : null)
                 .thenCompose(
-                    here ->
-                        here != null
-                            ? CompletableFuture.completedFuture(here)
+                    local ->
+                        local != null
+                            ? CompletableFuture.completedFuture(local)
                             : group
                                 .propose(Command.of(request))
                                 .thenApply(
@@ -100,7 +101,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () ->
             group.read(
@@ -120,18 +121,20 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   @Override
   public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
       StreamObserver<LeaseKeepAliveResponse> caller) {
-    // Answers to a client that has gone are dropped.
+    // With a cancel handler, gRPC drops responses to a cancelled call instead of throwing.
     ((ServerCallStreamObserver<LeaseKeepAliveResponse>) caller).setOnCancelHandler(() -> {});
-    return new Renewals(caller);
+    return new KeepAliveStream(caller);
   }
 
-  /** Answers the requests of one stream in their order. */
-  private final class Renewals implements StreamObserver<LeaseKeepAliveRequest> {
+  /**
+   * One keep-alive stream. Renewals run concurrently, but responses keep the request order.
+   */
+  private final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final StreamObserver<LeaseKeepAliveResponse> caller;
     private final AtomicBoolean hasFailed = new AtomicBoolean();
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
 
-    Renewals(StreamObserver<LeaseKeepAliveResponse> caller) {
+    KeepAliveStream(StreamObserver<LeaseKeepAliveResponse> caller) {
       this.caller = caller;
     }
 
@@ -155,22 +158,21 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     }
 
     @Override
-    public void onError(Throwable gone) {
-      // The client has cancelled the stream: nobody waits for answers.
+    public void onError(Throwable cause) {
+      // The client has cancelled the stream, and there is nothing to release.
     }
   }
 
   /**
-   * The leader renews without a command, once a quorum has confirmed it. Others, and a lease whose
-   * time is over, need one: only the log tells whether it was revoked before.
+   * Renews a lease. The leader does so without a log entry, after a linearizable read has confirmed its leadership with a quorum. A follower proposes a command instead. So does the leader if the lease is past its deadline: a revocation may be in flight, and the log order must decide between the two, so that an acknowledged renewal is never undone by an earlier expiry.
    */
   private CompletableFuture<LeaseKeepAliveResponse> renew(LeaseKeepAliveRequest request) {
     return group
         .read(() -> machine.renewHere(request.getID()) ? renewed(request.getID()) : null)
         .thenCompose(
-            here ->
-                here != null
-                    ? CompletableFuture.completedFuture(here)
+            local ->
+                local != null
+                    ? CompletableFuture.completedFuture(local)
                     : group
                         .propose(Command.of(request))
                         .thenApply(result -> Result.read(result, LeaseKeepAliveResponse.parser()))

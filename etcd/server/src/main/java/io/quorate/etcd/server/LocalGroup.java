@@ -10,8 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * A group of one node without a log: commands are applied at once, and forgotten.
- *
+ * A single-node group without Raft or a log. Commands are applied directly and are not stored.
  * @hidden
  */
 @Internal
@@ -23,9 +22,8 @@ public final class LocalGroup implements ServerGroup {
   private long index;
 
   /**
-   * The group.
-   *
-   * @param thread runs one task at a time, in order
+   * Creates the group and makes the node its leader.
+   * @param thread a serial executor that acts as the state machine's thread
    */
   public LocalGroup(EtcdMachine machine, Executor thread) {
     this.machine = machine;

@@ -31,22 +31,20 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives callers their turn, one after the other: those of a lock, and the candidates of an
- * election. Each has a key under the same prefix. It is the turn of the oldest key, until that is
- * deleted, also by the end of its lease. Each caller waits for the key before its own, so that a
- * deletion wakes one of them.
+ * The FIFO queue behind locks and elections, following etcd's lock recipe.
+ * 
+ * <p>Each waiter creates a key under a common prefix, attached to its lease. The key with the lowest create revision holds the lock until it is deleted or its lease expires. Revisions only increase, so a later waiter cannot overtake the holder. Each waiter watches its predecessor rather than the holder, so a release wakes only one of them and causes no thundering herd.
  */
 final class LockQueue {
   private static final int LEASE_SECONDS = 60;
 
   /**
-   * A place in the queue.
-   *
-   * @param created the revision in which the key was created
-   * @param entered the revision when the caller came
-   * @param value of the key
+   * An entry in the queue.
+   * @param created the create revision of the key, which determines the queue order
+   * @param entered the store's revision when the caller joined or rejoined
+   * @param value the value of the key
    */
-  record Place(ByteString key, long lease, long created, long entered, ByteString value) {}
+  record Waiter(ByteString key, long lease, long created, long entered, ByteString value) {}
 
   private final EtcdMachine machine;
   private final Group group;
@@ -59,7 +57,9 @@ final class LockQueue {
     this.group = group;
   }
 
-  /** The first key of a lock or an election; the last one is before {@link #to}. */
+  /**
+   * Returns the start of a queue's key range; {@link #to} returns its exclusive end.
+   */
   static ByteString from(ByteString name) {
     return name.concat(ByteString.copyFromUtf8("/"));
   }
@@ -73,19 +73,18 @@ final class LockQueue {
   }
 
   /**
-   * Joins the queue. A caller that comes again with its lease keeps its place.
-   *
-   * @param lease 0 for a new one of 60 s
+   * Joins the queue. A caller that retries with the same lease keeps its position.
+   * @param lease the caller's lease, or 0 to grant a new one with a TTL of 60 s
    */
-  CompletableFuture<Place> enter(ByteString name, long lease, ByteString value) {
+  CompletableFuture<Waiter> enter(ByteString name, long lease, ByteString value) {
     if (lease == 0) {
-      LeaseGrantRequest wanted =
+      LeaseGrantRequest grant =
           LeaseGrantRequest.newBuilder()
               .setID(ids.nextLong(1, Long.MAX_VALUE))
               .setTTL(LEASE_SECONDS)
               .build();
       return group
-          .propose(Command.of(wanted))
+          .propose(Command.of(grant))
           .thenApply(result -> Result.read(result, LeaseGrantResponse.parser()))
           .thenCompose(granted -> enter(name, granted.getID(), value));
     }
@@ -98,14 +97,16 @@ final class LockQueue {
             done -> {
               long now = done.getHeader().getRevision();
               if (done.getSucceeded()) {
-                return new Place(key, lease, now, now, value);
+                return new Waiter(key, lease, now, now, value);
               }
               KeyValue own = done.getResponses(0).getResponseRange().getKvs(0);
-              return new Place(key, lease, own.getCreateRevision(), now, own.getValue());
+              return new Waiter(key, lease, own.getCreateRevision(), now, own.getValue());
             });
   }
 
-  /** A comparison that holds if a key was created in a revision; 0: if it does not exist. */
+  /**
+   * Returns a comparison of a key's create revision. Revision 0 tests that the key does not exist.
+   */
   static Compare isCreated(ByteString key, long revision) {
     return Compare.newBuilder()
         .setTarget(CompareTarget.CREATE)
@@ -134,49 +135,49 @@ final class LockQueue {
   }
 
   /**
-   * Waits for the turn of a place.
-   *
-   * @param gone completes when nobody waits any more: then the place is given up
-   * @return the revision at that time; fails if the key does not exist any more
+   * Waits until a waiter is at the head of the queue.
+   * 
+   * <p>The deletion of the predecessor does not prove ownership: that waiter may have left while an older one still holds the lock, or the caller's own lease may have expired. Both are therefore checked with a linearizable read after every wake-up.
+   * @param cancellation aborts the wait when it completes
+   * @return the revision at which the waiter was found to be first; fails if its key was deleted
    */
-  CompletableFuture<Long> await(ByteString name, Place place, CompletableFuture<Void> gone) {
+  CompletableFuture<Long> await(ByteString name, Waiter waiter, CompletableFuture<Void> cancellation) {
     return group
-        .read(() -> before(name, place))
+        .read(() -> predecessor(name, waiter))
         .thenCompose(
-            before ->
-                before.key.isEmpty()
-                    ? CompletableFuture.completedFuture(before.revision)
-                    : deletion(before, place.key, gone)
-                        .thenCompose(deleted -> await(name, place, gone)));
+            predecessor ->
+                predecessor.key.isEmpty()
+                    ? CompletableFuture.completedFuture(predecessor.revision)
+                    : deletion(predecessor, waiter.key, cancellation)
+                        .thenCompose(deleted -> await(name, waiter, cancellation)));
   }
 
   /**
-   * The place before another one.
-   *
-   * @param key empty if there is none
-   * @param revision when this was so
+   * The waiter immediately ahead of another in the queue.
+   * @param key its key, or empty if there is no predecessor
+   * @param revision the revision at which the queue was read
    */
-  private record Before(ByteString key, long revision) {}
+  private record Predecessor(ByteString key, long revision) {}
 
-  private Before before(ByteString name, Place place) {
+  private Predecessor predecessor(ByteString name, Waiter waiter) {
     Store store = machine.keys().latest();
-    Version own = store.get(place.key.toByteArray());
-    if (own == null || own.created() != place.created) {
+    Version own = store.get(waiter.key.toByteArray());
+    if (own == null || own.created() != waiter.created) {
       throw Status.UNKNOWN.withDescription("mutex: session is expired").asRuntimeException();
     }
-    Version[] before = {null};
+    Version[] predecessor = {null};
     store.visit(
         range(name),
         store.revision(),
         each -> {
-          if (each.created() < place.created
-              && (before[0] == null || each.created() > before[0].created())) {
-            before[0] = each;
+          if (each.created() < waiter.created
+              && (predecessor[0] == null || each.created() > predecessor[0].created())) {
+            predecessor[0] = each;
           }
           return true;
         });
-    return new Before(
-        before[0] == null ? ByteString.EMPTY : ByteString.copyFrom(before[0].key()),
+    return new Predecessor(
+        predecessor[0] == null ? ByteString.EMPTY : ByteString.copyFrom(predecessor[0].key()),
         store.revision());
   }
 
@@ -206,9 +207,11 @@ final class LockQueue {
         .build();
   }
 
-  /** Completes when one of two keys is deleted. */
+  /**
+   * Completes when the predecessor's key or the caller's own key is deleted.
+   */
   private CompletableFuture<Void> deletion(
-      Before before, ByteString own, CompletableFuture<Void> gone) {
+      Predecessor predecessor, ByteString own, CompletableFuture<Void> cancellation) {
     CompletableFuture<Void> result = new CompletableFuture<>();
     group.execute(
         () -> {
@@ -216,11 +219,11 @@ final class LockQueue {
               Signal.on(
                   machine.watches(),
                   () -> result.complete(null),
-                  deletion(before.key, before.revision),
-                  deletion(own, before.revision));
+                  deletion(predecessor.key, predecessor.revision),
+                  deletion(own, predecessor.revision));
           var unused = result.whenComplete((done, failed) -> group.execute(stream::close));
         });
-    var unused = gone.thenRun(() -> result.cancel(false));
+    var unused = cancellation.thenRun(() -> result.cancel(false));
     return result;
   }
 

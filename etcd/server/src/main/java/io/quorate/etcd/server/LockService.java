@@ -11,52 +11,54 @@ import io.quorate.etcd.api.UnlockResponse;
 import io.quorate.etcd.machine.RequestChecks;
 import java.util.concurrent.CompletableFuture;
 
-/** Locks. A lock is free when its key is deleted, or its lease ends. */
+/**
+ * Implements etcd's Lock service. A lock is released when its key is deleted or its lease expires.
+ */
 final class LockService extends LockGrpc.LockImplBase {
-  private final LockQueue turns;
+  private final LockQueue queue;
   private final Calls calls;
 
-  LockService(LockQueue turns, Calls calls) {
-    this.turns = turns;
+  LockService(LockQueue queue, Calls calls) {
+    this.queue = queue;
     this.calls = calls;
   }
 
   @Override
   public void lock(LockRequest request, StreamObserver<LockResponse> caller) {
-    CompletableFuture<Void> gone = Calls.gone(caller);
-    calls.answerAsClient(
+    CompletableFuture<Void> cancellation = Calls.cancellation(caller);
+    calls.respondWithUnknownErrors(
         caller,
         () ->
-            turns
+            queue
                 .enter(request.getName(), request.getLease(), ByteString.EMPTY)
-                .thenCompose(place -> own(request.getName(), place, gone)));
+                .thenCompose(waiter -> acquire(request.getName(), waiter, cancellation)));
   }
 
-  private CompletableFuture<LockResponse> own(
-      ByteString name, LockQueue.Place place, CompletableFuture<Void> gone) {
-    return turns
-        .await(name, place, gone)
+  private CompletableFuture<LockResponse> acquire(
+      ByteString name, LockQueue.Waiter waiter, CompletableFuture<Void> cancellation) {
+    return queue
+        .await(name, waiter, cancellation)
         .whenComplete(
-            (since, failed) -> {
+            (revision, failed) -> {
               if (failed != null) {
-                var unused = turns.delete(place.key());
+                var unused = queue.delete(waiter.key());
               }
             })
         .thenApply(
-            since ->
+            revision ->
                 LockResponse.newBuilder()
-                    .setHeader(calls.header(since))
-                    .setKey(place.key())
+                    .setHeader(calls.header(revision))
+                    .setKey(waiter.key())
                     .build());
   }
 
   @Override
   public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> caller) {
-    calls.answerAsClient(
+    calls.respondWithUnknownErrors(
         caller,
         () -> {
           RequestChecks.check(DeleteRangeRequest.newBuilder().setKey(request.getKey()).build());
-          return turns
+          return queue
               .delete(request.getKey())
               .thenApply(
                   done ->

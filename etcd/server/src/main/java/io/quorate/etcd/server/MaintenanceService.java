@@ -36,7 +36,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 
-/** What operators ask of one member. */
+/**
+ * Implements etcd's Maintenance service: status, alarms, hashes, backups and leadership transfer.
+ */
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   /** Reported for an empty store: etcd's file is never empty, and clients check for that. */
   private static final long EMPTY_BYTES = 4096;
@@ -48,10 +50,9 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   private final Executor readers;
 
   /**
-   * The service.
-   *
-   * @param members whether there is a member with an id
-   * @param readers runs what may take long
+   * Creates the service.
+   * @param members tests whether a member id exists
+   * @param readers computes hashes and streams snapshots, which may be slow
    */
   MaintenanceService(
       EtcdMachine machine,
@@ -68,7 +69,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () -> group.position().thenCombineAsync(group.isLearner(), this::status, group::execute));
   }
@@ -98,7 +99,9 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     return response.build();
   }
 
-  /** Memory that compaction frees is used again by itself: there is nothing to do. */
+  /**
+   * Does nothing: the store is in memory, where the garbage collector reclaims compacted data.
+   */
   @Override
   public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> caller) {
     caller.onNext(DefragmentResponse.getDefaultInstance());
@@ -107,7 +110,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
   @Override
   public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () ->
             request.getAction() == AlarmAction.GET
@@ -121,11 +124,13 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     return AlarmResponse.newBuilder().addAllAlarms(machine.alarms().all(type)).build();
   }
 
-  /** Runs a task with a store whose history stays as it is meanwhile. */
-  private <T> CompletableFuture<T> withHistory(Function<Store, T> task) {
-    CompletableFuture<Store> kept = new CompletableFuture<>();
-    group.execute(() -> kept.complete(machine.keys().keep()));
-    return kept.thenApplyAsync(
+  /**
+   * Runs a task on the latest store, which is pinned so that compaction cannot free its history.
+   */
+  private <T> CompletableFuture<T> withPinnedStore(Function<Store, T> task) {
+    CompletableFuture<Store> pinned = new CompletableFuture<>();
+    group.execute(() -> pinned.complete(machine.keys().keep()));
+    return pinned.thenApplyAsync(
         store -> {
           try {
             return task.apply(store);
@@ -138,10 +143,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
   @Override
   public void hash(HashRequest request, StreamObserver<HashResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () ->
-            withHistory(
+            withPinnedStore(
                 store ->
                     HashResponse.newBuilder()
                         .setHeader(calls.header(store.revision()))
@@ -151,11 +156,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
   @Override
   public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> caller) {
-    calls.answer(caller, () -> withHistory(store -> hash(store, request.getRevision())));
+    calls.respond(caller, () -> withPinnedStore(store -> hash(store, request.getRevision())));
   }
 
-  private HashKVResponse hash(Store store, long wanted) {
-    long revision = wanted == 0 ? store.revision() : wanted;
+  private HashKVResponse hash(Store store, long requested) {
+    long revision = requested == 0 ? store.revision() : requested;
     if (revision > store.revision()) {
       throw EtcdError.FUTURE_REVISION.refused();
     }
@@ -183,7 +188,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
       StateMachine.View state, SnapshotCall call, StreamObserver<SnapshotResponse> caller) {
     try (state) {
       call.send(state);
-    } catch (IOException gone) {
+    } catch (IOException disconnected) {
       caller.onError(Calls.error(EtcdError.STOPPED.refused()));
     } catch (RuntimeException failed) {
       caller.onError(Calls.error(failed));
@@ -192,7 +197,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
   @Override
   public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> caller) {
-    calls.answer(
+    calls.respond(
         caller,
         () -> {
           if (group.role().role() != Role.LEADER) {

@@ -19,26 +19,24 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds, promotes and removes members by Raft's operator service, with etcd's errors. Methods block.
- *
+ * Adds, promotes and removes members through the Raft operator service, and translates its failures to etcd's errors. Methods block.
  * @hidden
  */
 @Internal
 public final class MemberChanges {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
 
   private final RaftNode node;
   private final RaftOperator operator;
   private final ToLongFunction<List<String>> ids;
 
   /**
-   * For one member.
-   *
-   * @param ids gives the id that a member with these peer URLs takes when it starts
+   * Creates an instance for one member.
+   * @param ids computes the id that a new member will derive from its peer URLs
    */
   public MemberChanges(RaftNode node, RaftOperator operator, ToLongFunction<List<String>> ids) {
     this.node = node;
-    this.operator = operator.timeout(PATIENCE);
+    this.operator = operator.timeout(CHANGE_TIMEOUT);
     this.ids = ids;
   }
 
@@ -50,7 +48,9 @@ public final class MemberChanges {
     return status.withDescription("etcdserver: " + text).asRuntimeException();
   }
 
-  /** Checks a request; changes nothing. */
+  /**
+   * Validates a request and returns the member that it describes, without adding it.
+   */
   Member newMember(MemberAddRequest request, Collection<Member> all) {
     List<String> urls = request.getPeerURLsList();
     List<PeerAddress> addresses =

@@ -10,20 +10,21 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The members of the cluster: those it was started with, and what each has told about itself since.
+ * The names and URLs of the cluster's members. It merges the initial configuration with the attributes that members have published through the log.
  */
 final class MemberTable {
   /**
-   * No member has this id. What is published under it has the id of the cluster as its name: later
-   * members cannot compute that.
+   * The id of a pseudo-member whose name stores the cluster id. The cluster id is a hash of the initial membership, so members that join later cannot compute it and read it from this entry.
    */
-  private static final long CLUSTER = 0;
+  private static final long CLUSTER_ID_ENTRY = 0;
 
   private final EtcdMachine machine;
   private final List<Member> initial;
 
-  /** This member, as soon as its port is known. */
-  private volatile Member here;
+  /**
+   * This member. Its client URLs are added once the port is bound.
+   */
+  private volatile Member localMember;
 
   private volatile List<Member> published = List.of();
   private volatile long cluster;
@@ -33,51 +34,57 @@ final class MemberTable {
     this.cluster = cluster;
     this.machine = machine;
     this.initial = initial;
-    here = initial.stream().filter(each -> each.getID() == self).findFirst().orElseThrow();
+    localMember = initial.stream().filter(each -> each.getID() == self).findFirst().orElseThrow();
   }
 
-  void listensOn(List<String> clientUrls) {
-    here = here.toBuilder().clearClientURLs().addAllClientURLs(clientUrls).build();
+  void setClientUrls(List<String> clientUrls) {
+    localMember = localMember.toBuilder().clearClientURLs().addAllClientURLs(clientUrls).build();
   }
 
-  Member here() {
-    return here;
+  Member localMember() {
+    return localMember;
   }
 
   boolean contains(long id) {
-    return id != CLUSTER
+    return id != CLUSTER_ID_ENTRY
         && Stream.concat(initial.stream(), published.stream()).anyMatch(each -> each.getID() == id);
   }
 
-  /** On the state machine's thread. */
-  List<Member> all(Membership now) {
+  /**
+   * Returns the members of a Raft configuration, ordered by id. Call on the state machine's thread.
+   */
+  List<Member> all(Membership membership) {
     Map<Long, Member> known = new HashMap<>();
-    Stream.of(initial, machine.members(), List.of(here))
+    Stream.of(initial, machine.members(), List.of(localMember))
         .flatMap(List::stream)
         .forEach(each -> known.put(each.getID(), each));
     Stream<Long> ids =
-        now.members().isEmpty()
+        membership.members().isEmpty()
             ? initial.stream().map(Member::getID)
-            : Arrays.stream(now.members().toArray()).boxed();
+            : Arrays.stream(membership.members().toArray()).boxed();
     return ids.sorted(Long::compareUnsigned)
         .map(
             id ->
                 known.getOrDefault(id, Member.getDefaultInstance()).toBuilder()
                     .setID(id)
-                    .setIsLearner(isLearner(now, id))
+                    .setIsLearner(isLearner(membership, id))
                     .build())
         .toList();
   }
 
-  /** Raft's learners include new voters that are catching up; those of etcd do not. */
-  static boolean isLearner(Membership now, long id) {
-    return now.learners().contains(id) && !now.promoting().contains(id);
+  /**
+   * Returns whether etcd's API reports a member as a learner. A new voter is a Raft learner while it catches up, but is reported as a voter.
+   */
+  static boolean isLearner(Membership membership, long id) {
+    return membership.learners().contains(id) && !membership.promoting().contains(id);
   }
 
-  /** Reads what has been published; on the state machine's thread. */
+  /**
+   * Caches the published members for other threads. Call on the state machine's thread.
+   */
   void refresh() {
     published = machine.members();
-    if (learnsCluster && !published.isEmpty() && published.getFirst().getID() == CLUSTER) {
+    if (learnsCluster && !published.isEmpty() && published.getFirst().getID() == CLUSTER_ID_ENTRY) {
       cluster = Long.parseLong(published.getFirst().getName());
     }
   }
@@ -91,11 +98,13 @@ final class MemberTable {
   }
 
   Member clusterEntry() {
-    return Member.newBuilder().setID(CLUSTER).setName(Long.toString(cluster)).build();
+    return Member.newBuilder().setID(CLUSTER_ID_ENTRY).setName(Long.toString(cluster)).build();
   }
 
-  /** Whether the others know what this member has to tell. */
+  /**
+   * Returns whether the replicated state has this member's current name and URLs.
+   */
   boolean isPublished() {
-    return machine.members().contains(here);
+    return machine.members().contains(localMember);
   }
 }

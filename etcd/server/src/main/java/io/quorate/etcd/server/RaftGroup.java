@@ -20,45 +20,44 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The group of a Raft node. Like etcd it waits for a leader for some seconds before it gives up,
- * and repeats only what certainly had no effect.
- *
+ * Adapts a Raft node to {@link ServerGroup}, adding timeouts, retries and etcd's errors.
+ * 
+ * <p>Like etcd, a call waits through a leader election until it times out. Commands are not idempotent, so a proposal is retried only if it certainly had no effect: it was rejected, or its log entry was superseded. An unknown outcome is reported to the client as a timeout.
  * @hidden
  */
 @Internal
 public final class RaftGroup implements ServerGroup {
-  private static final Executor SOON = CompletableFuture.delayedExecutor(10, MILLISECONDS);
+  private static final Executor RETRY_DELAY = CompletableFuture.delayedExecutor(10, MILLISECONDS);
 
   private final RaftNode node;
   private final Ticker ticker;
-  private final Duration patience;
+  private final Duration timeout;
   private final Function<byte[], CompletableFuture<byte[]>> proposer;
 
   /**
-   * The group.
-   *
-   * @param patience how long a call may take
+   * Creates the adapter.
+   * @param timeout the timeout of a call, including its retries
    */
-  public RaftGroup(RaftNode node, Ticker ticker, Duration patience) {
-    this(node, ticker, patience, node::propose);
+  public RaftGroup(RaftNode node, Ticker ticker, Duration timeout) {
+    this(node, ticker, timeout, node::propose);
   }
 
   private RaftGroup(
       RaftNode node,
       Ticker ticker,
-      Duration patience,
+      Duration timeout,
       Function<byte[], CompletableFuture<byte[]>> proposer) {
     this.proposer = proposer;
     this.node = node;
     this.ticker = ticker;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /** Returns a group whose proposals complete when this node has applied them. */
   static RaftGroup applyingLocally(
-      RaftNode node, Ticker ticker, Duration patience, LocalResults results) {
+      RaftNode node, Ticker ticker, Duration timeout, LocalResults results) {
     Group direct = new Direct(node);
-    return new RaftGroup(node, ticker, patience, command -> results.propose(direct, command));
+    return new RaftGroup(node, ticker, timeout, command -> results.propose(direct, command));
   }
 
   /** The node without retries and timeouts. */
@@ -81,12 +80,12 @@ public final class RaftGroup implements ServerGroup {
 
   @Override
   public CompletableFuture<byte[]> propose(byte[] command) {
-    return limited(() -> proposer.apply(command));
+    return withTimeout(() -> proposer.apply(command));
   }
 
   @Override
   public <T> CompletableFuture<T> read(Supplier<T> lookup) {
-    return limited(() -> node.read(lookup));
+    return withTimeout(() -> node.read(lookup));
   }
 
   @Override
@@ -113,23 +112,23 @@ public final class RaftGroup implements ServerGroup {
   @Override
   public CompletableFuture<Void> moveLeader(long to) {
     return node.transferLeadership(to)
-        .orTimeout(patience.toMillis(), MILLISECONDS)
-        .exceptionallyCompose(failed -> CompletableFuture.failedFuture(answer(cause(failed))));
+        .orTimeout(timeout.toMillis(), MILLISECONDS)
+        .exceptionallyCompose(failed -> CompletableFuture.failedFuture(toEtcdError(cause(failed))));
   }
 
-  private <T> CompletableFuture<T> limited(Supplier<CompletableFuture<T>> call) {
-    return repeated(call, ticker.nanos() + patience.toNanos())
-        .orTimeout(patience.toMillis(), MILLISECONDS)
-        .exceptionallyCompose(failed -> CompletableFuture.failedFuture(answer(cause(failed))));
+  private <T> CompletableFuture<T> withTimeout(Supplier<CompletableFuture<T>> call) {
+    return withRetries(call, ticker.nanos() + timeout.toNanos())
+        .orTimeout(timeout.toMillis(), MILLISECONDS)
+        .exceptionallyCompose(failed -> CompletableFuture.failedFuture(toEtcdError(cause(failed))));
   }
 
-  private <T> CompletableFuture<T> repeated(Supplier<CompletableFuture<T>> call, long end) {
+  private <T> CompletableFuture<T> withRetries(Supplier<CompletableFuture<T>> call, long deadline) {
     return call.get()
         .exceptionallyCompose(
             failed ->
-                isPassing(cause(failed)) && ticker.nanos() - end < 0
-                    ? CompletableFuture.runAsync(() -> {}, SOON)
-                        .thenCompose(later -> repeated(call, end))
+                isRetryable(cause(failed)) && ticker.nanos() - deadline < 0
+                    ? CompletableFuture.runAsync(() -> {}, RETRY_DELAY)
+                        .thenCompose(later -> withRetries(call, deadline))
                     : CompletableFuture.failedFuture(failed));
   }
 
@@ -138,7 +137,7 @@ public final class RaftGroup implements ServerGroup {
     return failed instanceof CompletionException && cause != null ? cause : failed;
   }
 
-  private static boolean isPassing(Throwable why) {
+  private static boolean isRetryable(Throwable why) {
     return why instanceof RaftException.Superseded
         || (why instanceof RaftException.Refused refused
             && switch (refused.why()) {
@@ -147,9 +146,9 @@ public final class RaftGroup implements ServerGroup {
             });
   }
 
-  private static Throwable answer(Throwable why) {
+  private static Throwable toEtcdError(Throwable why) {
     return switch (why) {
-      case RaftException.Refused refused -> answer(refused.why()).refused();
+      case RaftException.Refused refused -> toEtcdError(refused.why()).refused();
       case RaftException.Stopped stopped -> EtcdError.STOPPED.refused();
       case RaftException.Unknown unknown -> EtcdError.TIMEOUT.refused();
       case TimeoutException late -> EtcdError.TIMEOUT.refused();
@@ -157,7 +156,7 @@ public final class RaftGroup implements ServerGroup {
     };
   }
 
-  private static EtcdError answer(Refusal why) {
+  private static EtcdError toEtcdError(Refusal why) {
     return switch (why) {
       case TOO_LARGE -> EtcdError.REQUEST_TOO_LARGE;
       case NO_ROOM -> EtcdError.NO_SPACE;

@@ -19,10 +19,9 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * The beginning of a cluster that is restored from a backup. Its log starts again at index 1 with
- * the old member ids, so Raft cannot tell it from the old log. The {@link #lineage} does, and the
- * transport keeps different lineages apart.
- *
+ * The initial state of a cluster that is restored from a backup.
+ * 
+ * <p>The restored log restarts at index 1 and term 1, possibly with the old member ids. Raft assumes that entries with the same index and term are identical (Log Matching, Raft paper §5.3), so restored and unrestored members could diverge undetected if they communicated. To prevent that, a restored member has a {@link #lineage}, a hash of the backup, and the transport rejects peers with a different one.
  * @hidden
  */
 @Internal
@@ -34,8 +33,7 @@ public final class Restoration {
 
   /**
    * Reads a backup.
-   *
-   * @param state as a snapshot of {@link EtcdMachine} has written it
+   * @param state a serialized snapshot of {@link EtcdMachine}
    * @param voters the members of the new cluster
    */
   public Restoration(InputStream state, Membership voters) throws IOException {
@@ -49,7 +47,9 @@ public final class Restoration {
     return machine.keys().latest();
   }
 
-  /** Returns a hash that is the same wherever one backup is restored with the same members. */
+  /**
+   * Returns a hash of the backup and the voters, which is equal on all members of one restore.
+   */
   public String lineage() throws IOException {
     MessageDigest digest = SnapshotFormat.digest();
     try (StateMachine.View state = machine.snapshot();

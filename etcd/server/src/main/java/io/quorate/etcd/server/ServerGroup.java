@@ -6,24 +6,26 @@ import io.quorate.raft.core.RoleChange;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The group as the server sees it: also who leads, and how far it has got.
- *
+ * Extends {@link Group} with the Raft status and leadership operations that the services need.
  * @hidden
  */
 @Internal
 public interface ServerGroup extends Group {
   /**
-   * How far a node has got in the log.
-   *
-   * @param committed the last entry that it knows to be committed
-   * @param applied the last entry that it has applied
+   * A node's progress in the Raft log.
+   * @param committed the commit index
+   * @param applied the index of the last applied entry
    */
   record Position(long committed, long applied) {}
 
-  /** This node's role, its term and the leader. */
+  /**
+   * Returns this node's role, its term and the current leader.
+   */
   RoleChange role();
 
-  /** How far this node has got. */
+  /**
+   * Returns this node's commit index and applied index.
+   */
   CompletableFuture<Position> position();
 
   /** Returns whether this node is a learner that has to be promoted before it votes. */
@@ -31,6 +33,8 @@ public interface ServerGroup extends Group {
     return CompletableFuture.completedFuture(false);
   }
 
-  /** Makes another member the leader; only the leader can. */
+  /**
+   * Transfers leadership to another member. Must be called on the leader.
+   */
   CompletableFuture<Void> moveLeader(long to);
 }

@@ -6,7 +6,9 @@ import io.quorate.etcd.api.WatchResponse;
 import io.quorate.etcd.machine.WatchStream;
 import io.quorate.etcd.machine.Watches;
 
-/** Watchers of the server itself: they only want to know that something has changed. */
+/**
+ * An internal watch for locks and elections, which runs a callback when a watched key changes.
+ */
 final class Signal implements WatchStream.Outlet {
   private final Runnable changed;
 
@@ -15,13 +17,12 @@ final class Signal implements WatchStream.Outlet {
   }
 
   /**
-   * Begins to watch, on the state machine's thread; closing the stream ends it.
-   *
-   * @param changed called on that thread
+   * Starts watching until the returned stream is closed. Call on the state machine's thread.
+   * @param changed the callback, which runs on that thread
    */
-  static WatchStream on(Watches watches, Runnable changed, WatchCreateRequest... wanted) {
+  static WatchStream on(Watches watches, Runnable changed, WatchCreateRequest... requests) {
     WatchStream stream = watches.open(new Signal(changed));
-    for (WatchCreateRequest each : wanted) {
+    for (WatchCreateRequest each : requests) {
       stream.request(WatchRequest.newBuilder().setCreateRequest(each).build());
     }
     return stream;

@@ -9,19 +9,23 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.Semaphore;
 
-/** Sends a snapshot to a client, as fast as that reads. Used by one thread, which waits. */
+/**
+ * An output stream that sends a snapshot to a gRPC client. Writes block under flow control. Not thread-safe.
+ */
 final class SnapshotCall extends OutputStream {
   private static final int RESPONSE_BYTES = 64 << 10;
 
   private final ServerCallStreamObserver<SnapshotResponse> caller;
-  private final Semaphore news = new Semaphore(0);
+  private final Semaphore wakeups = new Semaphore(0);
   private long remaining;
 
-  /** Before the call is handed to another thread: gRPC takes the handlers only then. */
+  /**
+   * Must be called before the service method returns, since gRPC accepts no handlers afterwards.
+   */
   SnapshotCall(ServerCallStreamObserver<SnapshotResponse> caller) {
     this.caller = caller;
-    caller.setOnReadyHandler(news::release);
-    caller.setOnCancelHandler(news::release);
+    caller.setOnReadyHandler(wakeups::release);
+    caller.setOnCancelHandler(wakeups::release);
   }
 
   void send(StateMachine.View state) throws IOException {
@@ -47,7 +51,7 @@ final class SnapshotCall extends OutputStream {
 
   private void send(ByteString blob) throws IOException {
     while (!caller.isReady() && !caller.isCancelled()) {
-      news.acquireUninterruptibly();
+      wakeups.acquireUninterruptibly();
     }
     if (caller.isCancelled()) {
       throw new IOException("the client has gone");

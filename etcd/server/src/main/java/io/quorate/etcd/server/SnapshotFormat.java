@@ -12,9 +12,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * A snapshot as clients of the API save it: the state with zeros up to a multiple of 512 bytes, and
- * its SHA-256. {@code etcdctl} accepts only files of such a length. The contents are not those of
- * etcd.
+ * The format of a backup file: the state, zero-padded to a multiple of 512 bytes, followed by its SHA-256. {@code etcdctl} accepts only files of such a length. The contents are not compatible with etcd's own snapshots.
  *
  * <pre>
  *   "QUORATE1" | state… | zeros | SHA-256 of all that 32
@@ -32,16 +30,20 @@ public final class SnapshotFormat {
 
   private SnapshotFormat() {}
 
-  /** The hash of the file's contents. */
+  /**
+   * Returns a new SHA-256 digest, the checksum algorithm of the file.
+   */
   public static MessageDigest digest() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e); // Every Java has it.
+      throw new IllegalStateException(e); // Every Java platform must support this algorithm.
     }
   }
 
-  /** The size of a state's file. */
+  /**
+   * Returns the size of the snapshot file for a state.
+   */
   static long bytes(StateMachine.View state) throws IOException {
     Counter counter = new Counter();
     state.writeTo(counter);
@@ -58,12 +60,14 @@ public final class SnapshotFormat {
     DataOutputStream data = new DataOutputStream(hashed);
     data.writeLong(MAGIC);
     Counter counter = new Counter();
-    state.writeTo(new Both(data, counter));
+    state.writeTo(new Tee(data, counter));
     data.write(new byte[padding(Long.BYTES + counter.bytes)]);
     out.write(hashed.getMessageDigest().digest());
   }
 
-  /** The state in a file whose hash was checked, for {@link StateMachine#restore}. */
+  /**
+   * Checks the magic number and returns the stream positioned for {@link StateMachine#restore}. The caller must have verified the checksum.
+   */
   public static InputStream state(InputStream file) throws IOException {
     if (new DataInputStream(file).readLong() != MAGIC) {
       throw new IOException(
@@ -87,11 +91,11 @@ public final class SnapshotFormat {
     }
   }
 
-  private static final class Both extends OutputStream {
+  private static final class Tee extends OutputStream {
     private final OutputStream first;
     private final OutputStream second;
 
-    Both(OutputStream first, OutputStream second) {
+    Tee(OutputStream first, OutputStream second) {
       this.first = first;
       this.second = second;
     }

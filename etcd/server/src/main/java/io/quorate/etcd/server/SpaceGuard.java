@@ -12,8 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps the state below its quota. The member that first has no room for a request raises the alarm
- * {@code NOSPACE}. From then on all members refuse to write, until an operator ends the alarm.
+ * Enforces the storage quota. A member that receives a write which would exceed it raises the replicated {@code NOSPACE} alarm. All members then reject puts and lease grants until an operator disarms the alarm.
  */
 final class SpaceGuard {
   private final EtcdMachine machine;
@@ -36,8 +35,7 @@ final class SpaceGuard {
 
   /**
    * Proposes a command, or fails with {@link EtcdError#NO_SPACE} if it would exceed the quota.
-   *
-   * @param bytes by how much it may grow the state
+   * @param bytes the estimated growth of the state
    */
   CompletableFuture<byte[]> propose(long bytes, byte[] command) {
     long growth = inFlightBytes.addAndGet(bytes);

@@ -23,7 +23,9 @@ import java.util.function.Supplier;
 final class StatusPages {
   private static final int TIMEOUT_SECONDS = 1;
 
-  /** A probe right after a start waits for the first election. */
+  /**
+   * The longer timeout during startup, which lets a health probe wait for the first election.
+   */
   private static final int STARTING_TIMEOUT_SECONDS = 3;
 
   private final EtcdMachine machine;
@@ -101,7 +103,7 @@ final class StatusPages {
 
   private HttpReply metrics() {
     RoleChange role = group.role();
-    // The other metrics must still show a consensus thread that hangs.
+    // Use a timeout, so that the other metrics are still served if the Raft thread hangs.
     Optional<Position> position =
         group
             .position()

@@ -10,20 +10,23 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Directories that are deleted when they are not needed any more.
- *
+ * Creates and deletes temporary directories.
  * @hidden
  */
 @Internal
 public final class Trash {
   private Trash() {}
 
-  /** A new directory of its own. */
+  /**
+   * Creates a temporary directory.
+   */
   public static Path directory() throws IOException {
     return Files.createTempDirectory("quorate-etcd-");
   }
 
-  /** Deletes a directory with all that is in it, if it exists. */
+  /**
+   * Deletes a directory recursively, if it exists.
+   */
   public static void delete(Path directory) {
     if (!Files.exists(directory)) {
       return;

@@ -15,13 +15,17 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Watchers. All of a stream happens on the state machine's thread, between two commands. */
+/**
+ * Implements etcd's Watch service. Streams are handled on the state machine's thread, between commands, so their state needs no locking.
+ */
 final class WatchService extends WatchGrpc.WatchImplBase {
   private final EtcdMachine machine;
   private final Group group;
   private final Calls calls;
 
-  /** The clients that want their streams to end when there is no leader. */
+  /**
+   * The streams that were opened with the require-leader option.
+   */
   private final Set<Client> needLeader = new HashSet<>();
 
   WatchService(EtcdMachine machine, Group group, Calls calls) {
@@ -30,8 +34,10 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     this.calls = calls;
   }
 
-  /** The group has had no leader for some time; on the state machine's thread. */
-  void leaderIsLost() {
+  /**
+   * Fails the streams that require a leader. Call on the state machine's thread.
+   */
+  void onLeaderLost() {
     List.copyOf(needLeader).forEach(client -> client.fail(EtcdError.NO_LEADER));
   }
 
@@ -46,8 +52,10 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     private final ServerCallStreamObserver<WatchResponse> caller;
     private @Nullable WatchStream stream;
 
-    /** Whether the next request waits until the client has read: each has an answer. */
-    private boolean isHeldUp;
+    /**
+     * Whether reading requests is suspended until the client consumes its responses. Requests produce responses, which would otherwise be buffered without bound.
+     */
+    private boolean isBackpressured;
 
     /** Whether the client has sent its last request. Its watchers continue. */
     private boolean isHalfClosed;
@@ -63,12 +71,12 @@ final class WatchService extends WatchGrpc.WatchImplBase {
               run(
                   open -> {
                     open.send();
-                    if (isHeldUp) {
-                      goOn();
+                    if (isBackpressured) {
+                      requestNextIfReady();
                     }
                   }));
       caller.setOnCancelHandler(this::end);
-      boolean needsLeader = LeaderRequirement.isWanted();
+      boolean needsLeader = LeaderRequirement.isRequired();
       group.execute(
           () -> {
             stream = machine.watches().open(this);
@@ -79,9 +87,9 @@ final class WatchService extends WatchGrpc.WatchImplBase {
       caller.request(1);
     }
 
-    private void goOn() {
-      isHeldUp = !caller.isReady();
-      if (!isHeldUp) {
+    private void requestNextIfReady() {
+      isBackpressured = !caller.isReady();
+      if (!isBackpressured) {
         caller.request(1);
       }
     }
@@ -134,12 +142,12 @@ final class WatchService extends WatchGrpc.WatchImplBase {
       run(
           open -> {
             open.request(request);
-            goOn();
+            requestNextIfReady();
           });
     }
 
     @Override
-    public void onError(Throwable gone) {
+    public void onError(Throwable cause) {
       end();
     }
 

@@ -1,4 +1,6 @@
-/** etcd's gRPC services, on the group's state. */
+/**
+ * The client-facing server: etcd's gRPC services and HTTP endpoints, which translate requests into proposals and reads on the Raft group.
+ */
 @NullMarked
 package io.quorate.etcd.server;
 

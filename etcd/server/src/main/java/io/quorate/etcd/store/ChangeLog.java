@@ -3,9 +3,9 @@ package io.quorate.etcd.store;
 import java.util.Arrays;
 
 /**
- * Versions in the order in which they were written. Immutable to its readers: an appended version
- * lies beyond the end of all earlier logs, with which the new one shares its arrays. So only the
- * latest log may be appended to.
+ * An append-only list of versions in write order, from which watchers read the history.
+ * 
+ * <p>Appending returns a new log that shares its arrays with the old one. The new element lies beyond the old log's end, so readers of the old log see no change. Only the latest log may be appended to; otherwise elements of a newer log would be overwritten.
  */
 final class ChangeLog {
   private static final int CHUNK = 1024;
@@ -44,14 +44,16 @@ final class ChangeLog {
 
   /** The log without its first {@code count} versions. */
   ChangeLog without(int count) {
-    int gone = (from + count) / CHUNK;
+    int droppedChunks = (from + count) / CHUNK;
     return new ChangeLog(
-        Arrays.copyOfRange(chunks, gone, chunks.length),
-        from + count - gone * CHUNK,
-        to - gone * CHUNK);
+        Arrays.copyOfRange(chunks, droppedChunks, chunks.length),
+        from + count - droppedChunks * CHUNK,
+        to - droppedChunks * CHUNK);
   }
 
-  /** Where the first version of a revision, or of the next one that has any, is. */
+  /**
+   * Returns the index of the first version at or after a revision, or the size if there is none.
+   */
   int indexOf(long revision) {
     int low = 0;
     int high = size();

@@ -6,8 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one request, which all get the same revision. Its reads see them; others do not
- * before {@link KeySpace#commit}.
+ * The uncommitted writes of one request, which all get the same revision. The request reads its own writes; other readers see them only after {@link KeySpace#commit}.
  */
 public final class Changes {
   private final Store before;
@@ -17,7 +16,9 @@ public final class Changes {
   private ChangeLog log;
   private long bytes;
 
-  /** Changes that nobody commits: for what only reads. */
+  /**
+   * Returns an instance for a read-only request, which is never committed.
+   */
   public static Changes on(Store store) {
     return new Changes(store);
   }
@@ -30,12 +31,16 @@ public final class Changes {
     bytes = before.bytes();
   }
 
-  /** The store as it is with the changes so far. */
+  /**
+   * Returns a view of the store that includes the writes so far.
+   */
   public Store store() {
     return written.isEmpty() ? before : new Store(keys, log, revision, before.compacted(), bytes);
   }
 
-  /** What was written so far, in order. */
+  /**
+   * Returns the versions written so far, in order.
+   */
   public List<Version> written() {
     return written;
   }
@@ -47,7 +52,9 @@ public final class Changes {
     write(Version.put(newest == null ? key : newest.key(), value, lease, revision, newest));
   }
 
-  /** Deletes the keys of a range, and returns them as they were. */
+  /**
+   * Deletes the keys of a range, and returns their previous versions.
+   */
   public List<Version> delete(KeyRange range) {
     List<Version> found = new ArrayList<>();
     KeyTree.visit(

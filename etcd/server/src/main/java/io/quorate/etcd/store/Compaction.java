@@ -4,33 +4,29 @@ import io.quorate.etcd.store.KeyTree.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes what nobody can read after a compaction: of each key all versions before the one that is
- * valid at the compacted revision, and that one too if it is a deletion. In steps, since a million
- * versions take about a second.
- *
- * <p>It goes through the changes from the last one backwards, so that it meets the valid version of
- * a key before all older ones.
+ * Frees the versions that a compaction has made unreadable. For each key, these are all versions older than the one that is current at the compacted revision, and that one too if it is a tombstone. The work is incremental, because a million versions take about a second.
+ * 
+ * <p>The change log is scanned backwards, so that a key's current version is visited before its older ones.
  */
 final class Compaction {
   private final long revision;
-  private int left;
+  private int remaining;
 
   Compaction(Store store) {
     revision = store.compacted();
-    left = store.changes.indexOf(revision + 1);
+    remaining = store.changes.indexOf(revision + 1);
   }
 
   /**
-   * Handles some changes.
-   *
-   * @return the store without what is removed; its log is only cut at the end
+   * Processes up to {@code count} changes.
+   * @return the store without the freed versions; its change log is truncated only in the last step
    */
   Store step(Store store, int count) {
     Node keys = store.keys;
     long bytes = store.bytes();
-    for (int i = 0; i < count && left > 0; i++) {
-      left--;
-      Version valid = store.changes.get(left);
+    for (int i = 0; i < count && remaining > 0; i++) {
+      remaining--;
+      Version valid = store.changes.get(remaining);
       if (valid.isDropped()) {
         continue;
       }
@@ -42,23 +38,25 @@ final class Compaction {
       }
     }
     ChangeLog log =
-        left == 0 ? store.changes.without(store.changes.indexOf(revision)) : store.changes;
+        remaining == 0 ? store.changes.without(store.changes.indexOf(revision)) : store.changes;
     return new Store(keys, log, store.revision(), store.compacted(), bytes);
   }
 
   boolean isDone() {
-    return left == 0;
+    return remaining == 0;
   }
 
-  /** Removes the deletion with which the remaining history of a key begins. */
-  private static @Nullable Node without(@Nullable Node keys, Version deletion) {
-    Version newest = KeyTree.get(keys, deletion.key());
-    if (newest == deletion) {
-      return KeyTree.remove(keys, deletion.key());
+  /**
+   * Unlinks a tombstone, and removes its key from the tree if the key has no newer version.
+   */
+  private static @Nullable Node without(@Nullable Node keys, Version tombstone) {
+    Version newest = KeyTree.get(keys, tombstone.key());
+    if (newest == tombstone) {
+      return KeyTree.remove(keys, tombstone.key());
     }
     for (Version at = newest; at != null; at = at.older()) {
-      if (at.older() == deletion) {
-        at.beginHistory();
+      if (at.older() == tombstone) {
+        at.unlinkOlder();
         break;
       }
     }

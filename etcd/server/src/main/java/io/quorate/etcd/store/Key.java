@@ -3,7 +3,9 @@ package io.quorate.etcd.store;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of a key, for sets and maps. They must not be changed. */
+/**
+ * Wraps a key's bytes with value equality and ordering. The array must not be modified.
+ */
 public record Key(byte[] bytes) implements Comparable<Key> {
   @Override
   public boolean equals(@Nullable Object other) {

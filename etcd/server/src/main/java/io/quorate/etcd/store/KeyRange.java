@@ -5,10 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys from {@code from}, inclusive, to {@code to}, exclusive, compared as unsigned bytes.
- *
- * @param to null: no end
+ * @param to the end, or null if the range is unbounded
  */
-@SuppressWarnings("ArrayRecordComponent") // Compared by nobody.
+@SuppressWarnings("ArrayRecordComponent") // Ranges are never compared with equals.
 public record KeyRange(byte[] from, byte @Nullable [] to) {
   private static final byte[] FIRST = {0};
 
@@ -16,9 +15,8 @@ public record KeyRange(byte[] from, byte @Nullable [] to) {
   public static final KeyRange ALL = new KeyRange(new byte[0], null);
 
   /**
-   * The range of a request.
-   *
-   * @param end as in etcd's API: empty for the key alone, a zero byte for all keys from it on
+   * Returns the range for the {@code key} and {@code range_end} of a request.
+   * @param end the exclusive end; as in etcd's API, empty selects only the key, and a single zero byte means unbounded
    */
   public static KeyRange of(byte[] key, byte[] end) {
     if (end.length == 0) {
@@ -27,12 +25,16 @@ public record KeyRange(byte[] from, byte @Nullable [] to) {
     return new KeyRange(key, Arrays.equals(end, FIRST) ? null : end);
   }
 
-  /** One key. */
+  /**
+   * Returns the range that contains exactly one key.
+   */
   public static KeyRange only(byte[] key) {
     return new KeyRange(key, Arrays.copyOf(key, key.length + 1));
   }
 
-  /** The keys that begin with a prefix. */
+  /**
+   * Returns the range of all keys with a prefix.
+   */
   public static KeyRange prefix(byte[] prefix) {
     for (int i = prefix.length - 1; i >= 0; i--) {
       if (prefix[i] != (byte) 0xFF) {
@@ -44,7 +46,9 @@ public record KeyRange(byte[] from, byte @Nullable [] to) {
     return new KeyRange(prefix, null);
   }
 
-  /** Whether it is the range of {@link #only}. */
+  /**
+   * Returns whether the range covers exactly one key.
+   */
   public boolean isSingle() {
     return to != null
         && to.length == from.length + 1
@@ -52,12 +56,16 @@ public record KeyRange(byte[] from, byte @Nullable [] to) {
         && Arrays.equals(to, 0, from.length, from, 0, from.length);
   }
 
-  /** Whether no key can be in it. */
+  /**
+   * Returns whether the range cannot contain any key.
+   */
   public boolean isEmpty() {
     return to != null && Arrays.compareUnsigned(from, to) >= 0;
   }
 
-  /** Whether a key is in it. */
+  /**
+   * Returns whether the range contains a key.
+   */
   public boolean contains(byte[] key) {
     return Arrays.compareUnsigned(key, from) >= 0 && isBeforeEnd(key);
   }

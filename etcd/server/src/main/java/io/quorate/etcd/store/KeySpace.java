@@ -20,15 +20,21 @@ public final class KeySpace {
   private volatile Store latest = Store.EMPTY;
   private @Nullable Compaction compaction;
 
-  /** How many stores are in use whose whole history must stay. */
-  private final AtomicInteger kept = new AtomicInteger();
+  /**
+   * The number of pinned stores. No history is freed while it is positive.
+   */
+  private final AtomicInteger pins = new AtomicInteger();
 
-  /** The latest store. */
+  /**
+   * Returns the latest committed store.
+   */
   public Store latest() {
     return latest;
   }
 
-  /** Begins a request; only one may be open. */
+  /**
+   * Starts the writes of a request. Only one request may be in progress at a time.
+   */
   public Changes change() {
     return new Changes(latest);
   }
@@ -38,15 +44,16 @@ public final class KeySpace {
     latest = changes.store();
   }
 
-  /** Replaces everything. */
+  /**
+   * Replaces the store with one that was read from a snapshot.
+   */
   public void restore(Store store) {
     latest = store;
     compaction = null;
   }
 
   /**
-   * Makes the revisions before {@code revision} unreadable. What they take in memory is freed by
-   * {@link #reclaim}.
+   * Makes the revisions before {@code revision} unreadable. {@link #reclaim} frees their memory.
    */
   public void compact(long revision) {
     Store store = latest;
@@ -54,20 +61,21 @@ public final class KeySpace {
     compaction = new Compaction(latest);
   }
 
-  /** Whether a revision that was read meanwhile may have lacked keys. */
+  /**
+   * Returns whether a revision is compacted, in which case a concurrent read may have missed keys.
+   */
   public boolean isCompacted(long revision) {
     return revision < latest.compacted();
   }
 
   /**
-   * Frees memory after a compaction.
-   *
-   * @param changes how many changes it handles at most
-   * @return whether more is left, and can be freed now
+   * Frees memory after a compaction, unless a store is pinned.
+   * @param changes the maximum number of changes to process
+   * @return whether another call could free more now
    */
   public boolean reclaim(int changes) {
     Compaction current = compaction;
-    if (current == null || kept.get() > 0) {
+    if (current == null || pins.get() > 0) {
       return false;
     }
     latest = current.step(latest, changes);
@@ -77,14 +85,18 @@ public final class KeySpace {
     return compaction != null;
   }
 
-  /** The latest store, whose history stays as it is until {@link #release}. */
+  /**
+   * Pins and returns the latest store. Its history is not freed until {@link #release} is called.
+   */
   public Store keep() {
-    kept.incrementAndGet();
+    pins.incrementAndGet();
     return latest;
   }
 
-  /** A store of {@link #keep} is not used any more; any thread. */
+  /**
+   * Unpins a store that {@link #keep} returned. Any thread may call this.
+   */
   public void release() {
-    kept.decrementAndGet();
+    pins.decrementAndGet();
   }
 }

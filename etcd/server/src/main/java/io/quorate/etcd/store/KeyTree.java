@@ -16,14 +16,18 @@ final class KeyTree {
   private static final int DELTA = 3;
   private static final int RATIO = 2;
 
-  /** A tree: the newest version of a key, and the keys below and above it. */
+  /**
+   * A node with the newest version of one key, and the subtrees of smaller and larger keys.
+   */
   static final class Node {
     final Version newest;
     final @Nullable Node left;
     final @Nullable Node right;
     final int size;
 
-    /** How many keys exist. */
+    /**
+     * The number of keys in this subtree, excluding tombstones.
+     */
     final int live;
 
     Node(Version newest, @Nullable Node left, @Nullable Node right) {
@@ -133,8 +137,7 @@ final class KeyTree {
   }
 
   /**
-   * Visits the newest versions of a range in order, deleted keys included, until the visitor
-   * returns false; returns whether it never did.
+   * Visits the newest version of each key in a range, in key order and including tombstones. Stops and returns false as soon as the visitor does.
    */
   static boolean visit(@Nullable Node tree, KeyRange range, Predicate<Version> visitor) {
     if (tree == null) {
@@ -148,7 +151,9 @@ final class KeyTree {
         && (!isBeforeEnd || visit(tree.right, range, visitor));
   }
 
-  /** How many keys before {@code key} exist; all if it is null. */
+  /**
+   * Returns the number of live keys less than {@code key}, or of all live keys if it is null.
+   */
   static int liveBefore(@Nullable Node tree, byte @Nullable [] key) {
     if (key == null) {
       return live(tree);

@@ -6,11 +6,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All keys as of one revision, with their history since the last compaction. Immutable, for any
- * thread.
- *
- * <p>A read of an earlier revision may meet a compaction that began after it: then it lacks keys,
- * and must be given up. {@link KeySpace#isCompacted} tells.
+ * An MVCC snapshot: all keys as of one revision, with their history since the last compaction. Any thread may read it.
+ * 
+ * <p>The store is immutable, except that a later compaction unlinks old versions in place. A concurrent read of a past revision may therefore miss keys, and its result must be discarded if {@link KeySpace#isCompacted} is true for that revision afterwards.
  */
 public final class Store {
   static final Store EMPTY = new Store(null, ChangeLog.EMPTY, 1, -1, 0);
@@ -29,27 +27,37 @@ public final class Store {
     this.bytes = bytes;
   }
 
-  /** The latest revision; 1 for an empty store. */
+  /**
+   * Returns the latest revision, which starts at 1.
+   */
   public long revision() {
     return revision;
   }
 
-  /** Revisions before this one cannot be read; -1 if nothing was compacted. */
+  /**
+   * Returns the compacted revision, before which nothing can be read; -1 if there is none.
+   */
   public long compacted() {
     return compacted;
   }
 
-  /** What the keys take in memory, about. */
+  /**
+   * Returns the estimated memory usage of the keys and their history.
+   */
   public long bytes() {
     return bytes;
   }
 
-  /** How many keys there are in the latest revision. */
+  /**
+   * Returns the number of keys at the latest revision.
+   */
   public int size() {
     return KeyTree.live(keys);
   }
 
-  /** A key in the latest revision; null if it does not exist. */
+  /**
+   * Returns the current version of a key, or null if the key does not exist.
+   */
   public @Nullable Version get(byte[] key) {
     Version newest = KeyTree.get(keys, key);
     return newest == null || !newest.isLive() ? null : newest;
@@ -57,8 +65,7 @@ public final class Store {
 
   /**
    * Visits the keys that existed at a revision, in order, until the visitor returns false.
-   *
-   * @param at not compacted, and not after the latest
+   * @param at the revision, which must be neither compacted nor in the future
    */
   public void visit(KeyRange range, long at, Predicate<Version> visitor) {
     KeyTree.visit(
@@ -70,7 +77,9 @@ public final class Store {
         });
   }
 
-  /** How many keys of a range exist in the latest revision; takes no longer for many. */
+  /**
+   * Counts the keys of a range at the latest revision, in logarithmic time.
+   */
   public int count(KeyRange range) {
     return range.isEmpty()
         ? 0
@@ -78,13 +87,11 @@ public final class Store {
   }
 
   /**
-   * Visits what was written from a revision on, in order, until the visitor returns false: at least
-   * the changes of a range. For a single key it takes no longer if many others were written.
-   *
-   * @param from not compacted
+   * Visits the changes to a range in write order, until the visitor returns false. Changes outside the range may be visited too, so the visitor must filter. For a single key, it normally follows the key's version chain and avoids scanning the change log.
+   * @param from the first revision, which must not be compacted
    */
   public void visitChanges(KeyRange range, long from, Predicate<Version> visitor) {
-    // A deletion in the compacted revision itself is only left in the log.
+    // A tombstone at exactly the compacted revision remains only in the change log.
     if (!range.isSingle() || from <= compacted) {
       visitChanges(from, visitor);
       return;
@@ -103,9 +110,8 @@ public final class Store {
   }
 
   /**
-   * Visits what was written from a revision on, in order, until the visitor returns false.
-   *
-   * @param from not compacted
+   * Visits all changes in write order, until the visitor returns false.
+   * @param from the first revision, which must not be compacted
    */
   public void visitChanges(long from, Predicate<Version> visitor) {
     for (int i = changes.indexOf(from); i < changes.size(); i++) {
@@ -116,8 +122,7 @@ public final class Store {
   }
 
   /**
-   * The key as it was before the revision of a change; null if it did not exist, or that is
-   * compacted. A revision may change a key twice.
+   * Returns the key's version before the revision of a change, or null if the key did not exist or that version is compacted. Differs from {@link #before} if one transaction changed the key twice.
    */
   public @Nullable Version beforeRevision(Version change) {
     Version first = change;
@@ -129,7 +134,9 @@ public final class Store {
     return before(first);
   }
 
-  /** The version that a change has replaced; null if there was none, or it is compacted. */
+  /**
+   * Returns the version that a change replaced, or null if there was none or it is compacted.
+   */
   public @Nullable Version before(Version change) {
     long last = change.modified() - 1;
     Version older = last < compacted ? null : change.older();

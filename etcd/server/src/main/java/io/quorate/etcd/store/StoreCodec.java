@@ -13,7 +13,7 @@ import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store as bytes: the revisions, then the keys that were last written before the compacted
+ * Serializes a store: the latest and the compacted revision, then the keys that were last written before the compacted
  * revision, then all later changes in order. Equal stores give equal bytes, whether or not memory
  * was reclaimed meanwhile.
  *
@@ -32,16 +32,16 @@ public final class StoreCodec {
 
   private StoreCodec() {}
 
-  /** Writes a store, which {@link KeySpace#keep} must have returned. */
+  /**
+   * Serializes a store, which must be pinned with {@link KeySpace#keep}.
+   */
   public static void write(Store store, DataOutputStream out) throws IOException {
     write(store, store.revision(), out);
   }
 
   /**
-   * A hash of all that a store has written up to a revision: the same on all nodes that have
-   * compacted the same.
-   *
-   * @param store which {@link KeySpace#keep} must have returned
+   * Returns a checksum of the history up to a revision. It is equal on all nodes that have the same compacted revision.
+   * @param store a store pinned with {@link KeySpace#keep}
    */
   public static int hash(Store store, long upTo) {
     CheckedOutputStream hashed =
@@ -111,7 +111,9 @@ public final class StoreCodec {
     }
   }
 
-  /** Reads what {@link #write} has written. */
+  /**
+   * Deserializes a store that {@link #write} has written.
+   */
   public static Store read(DataInputStream in) throws IOException {
     long revision = in.readLong();
     long compacted = in.readLong();

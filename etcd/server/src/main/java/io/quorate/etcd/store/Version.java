@@ -5,14 +5,17 @@ import static java.util.Objects.requireNonNull;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key as of one revision, and through {@link #older} its earlier ones. The arrays must not be
- * changed.
+ * One version of a key, linked to its predecessors through {@link #older}. A deletion is a version without a value, called a tombstone. The arrays must not be modified.
  */
 public final class Version {
-  /** What a version takes in memory beside key and value: objects, tree node, reference. */
+  /**
+   * The estimated memory overhead per version: its objects, tree node and change log entry.
+   */
   static final int OVERHEAD_BYTES = 140;
 
-  /** In place of the older versions of one that was dropped. */
+  /**
+   * A sentinel for {@code older} that marks a version as dropped by compaction.
+   */
   private static final Version DROPPED = new Version(new byte[0], null, 0, 0, 0, 0, null);
 
   private final byte[] key;
@@ -22,14 +25,15 @@ public final class Version {
   private final long number;
   private final long lease;
 
-  /** Cut off by {@link Compaction}; used only by readers that know it is not compacted. */
+  /**
+   * The previous version. {@link Compaction} clears it without synchronization, so readers must check that the revision they read is not compacted.
+   */
   private @Nullable Version older;
 
   /**
-   * A version.
-   *
-   * @param value null if the key was deleted
-   * @param number how often the key was written since it was created
+   * Creates a version.
+   * @param value the value, or null for a tombstone
+   * @param number the number of writes to the key since its creation
    */
   Version(
       byte[] key,
@@ -48,7 +52,9 @@ public final class Version {
     this.older = older;
   }
 
-  /** The next version, with a value. */
+  /**
+   * Returns the version that a put creates on top of {@code before}.
+   */
   static Version put(
       byte[] key, byte[] value, long lease, long revision, @Nullable Version before) {
     Version replaced = before != null && before.isLive() ? before : null;
@@ -62,42 +68,58 @@ public final class Version {
         before);
   }
 
-  /** The next version, which says that the key was deleted. */
+  /**
+   * Returns a tombstone that succeeds this version.
+   */
   Version deleted(long revision) {
     return new Version(key, null, 0, revision, 0, 0, this);
   }
 
-  /** The key. */
+  /**
+   * Returns the key.
+   */
   public byte[] key() {
     return key;
   }
 
-  /** The value; the key must exist in this version. */
+  /**
+   * Returns the value. Must not be called on a tombstone.
+   */
   public byte[] value() {
     return requireNonNull(value, "value");
   }
 
-  /** Whether the key exists in this version. */
+  /**
+   * Returns true unless this version is a tombstone.
+   */
   public boolean isLive() {
     return value != null;
   }
 
-  /** The revision in which the key was created; 0 if it was deleted. */
+  /**
+   * Returns the revision at which the key was created; 0 for a tombstone.
+   */
   public long created() {
     return created;
   }
 
-  /** The revision of this version. */
+  /**
+   * Returns the revision at which this version was written.
+   */
   public long modified() {
     return modified;
   }
 
-  /** 1 for the first version since the key was created; 0 if it was deleted. */
+  /**
+   * Returns etcd's {@code version}, the number of writes since the key's creation; 0 for a tombstone.
+   */
   public long number() {
     return number;
   }
 
-  /** The lease; 0 without one. */
+  /**
+   * Returns the id of the attached lease, or 0 if there is none.
+   */
   public long lease() {
     return lease;
   }
@@ -142,7 +164,7 @@ public final class Version {
   }
 
   /** Makes this the oldest version of its key. */
-  void beginHistory() {
+  void unlinkOlder() {
     older = null;
   }
 

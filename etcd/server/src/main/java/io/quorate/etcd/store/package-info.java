@@ -1,6 +1,5 @@
 /**
- * Keys with their history, in memory. A {@link io.quorate.etcd.store.Store} is immutable: reads and
- * snapshots use one while requests are applied to the next.
+ * The in-memory multi-version (MVCC) key-value store. Each {@link io.quorate.etcd.store.Store} is an immutable snapshot, so reads and backups do not block writes.
  */
 @NullMarked
 package io.quorate.etcd.store;

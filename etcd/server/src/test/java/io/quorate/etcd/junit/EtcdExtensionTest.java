@@ -44,7 +44,7 @@ class EtcdExtensionTest {
   @Nested
   class Inner {
     @RepeatedTest(2)
-    void a_nested_class_shares_the_cluster_which_is_still_emptied() {
+    void a_nested_class_shares_the_cluster_and_it_is_cleared_before_each_test() {
       assertThat(SHARED.cluster()).isSameAs(first);
       try (Client client = new Client(first.port(1))) {
         assertThat(client.get("key")).isNull();

@@ -36,33 +36,39 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A node's machine in a group that agrees at once, in time that the test gives. */
+/**
+ * Tests the state machine with a manual clock and a fake group that commits immediately.
+ */
 class EtcdMachineTest {
   private static final long LEASE = 7;
   private static final int TTL_SECONDS = 10;
   private static final Duration ELECTION = Duration.ofSeconds(1);
 
-  private long nanos = Long.MAX_VALUE - 5; // The clock may begin anywhere.
+  private long nanos = Long.MAX_VALUE - 5; // Near overflow, since the origin is arbitrary.
   private long term = 1;
   private long index;
 
-  /** While set, what is proposed is applied later. */
-  private boolean holds;
+  /**
+   * While set, proposals are collected in {@code held} instead of being applied.
+   */
+  private boolean holdsProposals;
 
   /** While set, linearizable reads fail. */
   private boolean failsReads;
 
   private final List<byte[]> held = new ArrayList<>();
 
-  /** What has to run between two commands. */
+  /**
+   * The tasks queued for the state machine's thread, which the test runs by hand.
+   */
   private final Deque<Runnable> tasks = new ArrayDeque<>();
 
   private final EtcdMachine machine = new EtcdMachine(() -> nanos, ELECTION.toNanos());
 
-  private final class Agreeing implements Group {
+  private final class FakeGroup implements Group {
     @Override
     public CompletableFuture<byte[]> propose(byte[] command) {
-      if (holds) {
+      if (holdsProposals) {
         held.add(command);
         return new CompletableFuture<>();
       }
@@ -86,16 +92,16 @@ class EtcdMachineTest {
     return machine.apply(++index, term, ByteBuffer.wrap(command));
   }
 
-  private <T> T ask(byte[] command, Parser<T> parser) {
+  private <T> T execute(byte[] command, Parser<T> parser) {
     return Result.read(apply(command), parser);
   }
 
-  private void lead(long nextTerm) {
+  private void becomeLeader(long nextTerm) {
     term = nextTerm;
     machine.roleChanged(new RoleChange(Role.LEADER, term, 1));
   }
 
-  private void pass(Duration time) {
+  private void advance(Duration time) {
     nanos += time.toNanos();
     machine.tick();
   }
@@ -114,8 +120,8 @@ class EtcdMachineTest {
 
   @BeforeEach
   void grant() {
-    machine.join(new Agreeing());
-    lead(1);
+    machine.join(new FakeGroup());
+    becomeLeader(1);
     apply(Command.of(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(TTL_SECONDS).build()));
     put("leased", LEASE);
   }
@@ -125,37 +131,37 @@ class EtcdMachineTest {
   }
 
   @Test
-  void a_lease_ends_with_its_keys_unless_it_is_renewed() {
-    pass(Duration.ofSeconds(9));
+  void a_lease_expires_with_its_keys_unless_it_is_renewed() {
+    advance(Duration.ofSeconds(9));
     assertThat(machine.renewHere(LEASE)).isTrue();
-    pass(Duration.ofSeconds(9));
+    advance(Duration.ofSeconds(9));
     assertThat(exists("leased")).isTrue();
     assertThat(secondsLeft()).isEqualTo(1);
-    pass(Duration.ofSeconds(1));
+    advance(Duration.ofSeconds(1));
     assertThat(exists("leased")).isFalse();
     assertThat(machine.leases().get(LEASE)).isNull();
     assertThat(machine.renewHere(LEASE)).isFalse();
   }
 
   @Test
-  void a_new_leader_gives_each_lease_its_whole_time_and_what_the_old_one_needed_to_notice() {
-    pass(Duration.ofSeconds(9));
+  void a_new_leader_extends_each_lease_to_its_full_ttl_plus_an_election_timeout() {
+    advance(Duration.ofSeconds(9));
     machine.roleChanged(new RoleChange(Role.FOLLOWER, 2, 2));
-    pass(Duration.ofSeconds(60));
+    advance(Duration.ofSeconds(60));
     assertThat(exists("leased")).as("a follower revokes nothing").isTrue();
     assertThat(machine.renewHere(LEASE)).as("nor does it renew").isFalse();
-    lead(3);
-    pass(Duration.ofSeconds(TTL_SECONDS));
+    becomeLeader(3);
+    advance(Duration.ofSeconds(TTL_SECONDS));
     assertThat(exists("leased")).isTrue();
-    pass(ELECTION);
+    advance(ELECTION);
     assertThat(exists("leased")).isFalse();
   }
 
   @Test
-  void what_a_leader_revoked_does_nothing_once_another_term_has_begun() {
-    holds = true;
-    pass(Duration.ofSeconds(TTL_SECONDS));
-    pass(Duration.ofSeconds(1));
+  void an_expiry_from_an_earlier_term_has_no_effect() {
+    holdsProposals = true;
+    advance(Duration.ofSeconds(TTL_SECONDS));
+    advance(Duration.ofSeconds(1));
     assertThat(held).as("proposed once").hasSize(1);
     term = 2;
     apply(held.getFirst());
@@ -164,30 +170,32 @@ class EtcdMachineTest {
     assertThat(exists("leased")).isFalse();
   }
 
-  /** The leader has proposed to end it, and the renewal is committed first. */
+  /**
+   * The leader has proposed the expiry, but the renewal is committed first.
+   */
   @Test
-  void a_lease_that_was_renewed_in_time_lives_on() {
-    holds = true;
-    pass(Duration.ofSeconds(TTL_SECONDS));
+  void an_expiry_has_no_effect_after_a_concurrent_renewal() {
+    holdsProposals = true;
+    advance(Duration.ofSeconds(TTL_SECONDS));
     assertThat(held).hasSize(1);
     LeaseKeepAliveRequest renew = LeaseKeepAliveRequest.newBuilder().setID(LEASE).build();
-    assertThat(ask(Command.of(renew), LeaseKeepAliveResponse.parser()).getTTL())
+    assertThat(execute(Command.of(renew), LeaseKeepAliveResponse.parser()).getTTL())
         .isEqualTo(TTL_SECONDS);
     apply(held.getFirst());
     assertThat(exists("leased")).isTrue();
   }
 
   @Test
-  void a_command_renews_a_lease_and_tells_if_there_is_none() {
-    pass(Duration.ofSeconds(9));
+  void a_renewal_command_restarts_the_ttl_or_returns_zero_for_a_revoked_lease() {
+    advance(Duration.ofSeconds(9));
     LeaseKeepAliveRequest renew = LeaseKeepAliveRequest.newBuilder().setID(LEASE).build();
-    assertThat(ask(Command.of(renew), LeaseKeepAliveResponse.parser()).getTTL())
+    assertThat(execute(Command.of(renew), LeaseKeepAliveResponse.parser()).getTTL())
         .isEqualTo(TTL_SECONDS);
     assertThat(secondsLeft()).isEqualTo(TTL_SECONDS);
     LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(LEASE).build();
-    ask(Command.of(revoke), LeaseRevokeResponse.parser());
-    assertThat(ask(Command.of(renew), LeaseKeepAliveResponse.parser()).getTTL()).isZero();
-    assertThatThrownBy(() -> ask(Command.of(revoke), LeaseRevokeResponse.parser()))
+    execute(Command.of(revoke), LeaseRevokeResponse.parser());
+    assertThat(execute(Command.of(renew), LeaseKeepAliveResponse.parser()).getTTL()).isZero();
+    assertThatThrownBy(() -> execute(Command.of(revoke), LeaseRevokeResponse.parser()))
         .isInstanceOf(EtcdError.Refused.class)
         .hasMessage("etcdserver: requested lease not found");
   }
@@ -196,7 +204,7 @@ class EtcdMachineTest {
   void a_key_belongs_to_the_lease_of_its_last_write() {
     put("leased", 0);
     put("later", LEASE);
-    pass(Duration.ofSeconds(TTL_SECONDS));
+    advance(Duration.ofSeconds(TTL_SECONDS));
     assertThat(exists("leased")).isTrue();
     assertThat(exists("later")).isFalse();
   }
@@ -226,7 +234,7 @@ class EtcdMachineTest {
 
   /** A client that reads only when the test lets it. */
   private static final class Client implements WatchStream.Outlet {
-    private final List<WatchResponse> got = new ArrayList<>();
+    private final List<WatchResponse> responses = new ArrayList<>();
     private boolean isReady = true;
 
     @Override
@@ -236,11 +244,11 @@ class EtcdMachineTest {
 
     @Override
     public void send(WatchResponse response) {
-      got.add(response);
+      responses.add(response);
     }
 
     List<String> keys() {
-      return got.stream()
+      return responses.stream()
           .flatMap(response -> response.getEventsList().stream())
           .map(Event::getKv)
           .map(kv -> kv.getKey().toStringUtf8() + "@" + kv.getModRevision())
@@ -281,21 +289,21 @@ class EtcdMachineTest {
   }
 
   @Test
-  void a_leader_whose_first_read_fails_still_ends_leases() {
+  void a_leader_whose_first_read_fails_still_expires_leases() {
     failsReads = true;
-    lead(2);
+    becomeLeader(2);
     assertThat(machine.isReady()).isFalse();
     failsReads = false;
     tasks.remove().run();
-    pass(Duration.ZERO);
-    pass(Duration.ofSeconds(TTL_SECONDS).plus(ELECTION));
+    advance(Duration.ZERO);
+    advance(Duration.ofSeconds(TTL_SECONDS).plus(ELECTION));
     assertThat(machine.leases().get(LEASE)).isNull();
   }
 
   @Test
-  void a_follower_has_recovered_once_it_could_read_from_a_leader() {
+  void a_follower_recovers_once_a_linearizable_read_succeeds() {
     EtcdMachine follower = new EtcdMachine(() -> nanos, ELECTION.toNanos());
-    follower.join(new Agreeing());
+    follower.join(new FakeGroup());
     CompletableFuture<Void> recovered = new CompletableFuture<>();
     follower.whenRecovered(() -> recovered.complete(null));
     follower.tick();
@@ -324,22 +332,22 @@ class EtcdMachineTest {
         WatchRequest.newBuilder()
             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
             .build();
-    client.got.clear();
+    client.responses.clear();
     stream.request(progress);
     nanos += Watches.PROGRESS_INTERVAL.toNanos();
     machine.watches().tick();
-    assertThat(client.got).isEmpty();
+    assertThat(client.responses).isEmpty();
 
     put("b", 0);
     stream.request(progress);
     machine.watches().tick();
-    assertThat(client.got)
+    assertThat(client.responses)
         .extracting(response -> response.getHeader().getRevision())
         .containsExactly(start - 1, start - 1);
   }
 
   @Test
-  void a_long_history_is_searched_between_commands() {
+  void a_scan_of_a_long_history_yields_to_commands() {
     for (int i = 0; i < 50_000; i++) {
       put("b", 0);
     }
@@ -359,26 +367,26 @@ class EtcdMachineTest {
   }
 
   @Test
-  void a_client_that_missed_what_is_compacted_is_told_so() {
+  void a_watcher_is_cancelled_if_its_unsent_events_are_compacted() {
     Client client = new Client();
     WatchStream stream = watch(client, "a", "", 0);
     client.isReady = false;
     put("a", 0);
     put("a", 0);
     put("a", 0);
-    ask(
+    execute(
         Command.of(CompactionRequest.newBuilder().setRevision(5).build()),
         CompactionResponse.parser());
     client.isReady = true;
     stream.send();
-    WatchResponse last = client.got.getLast();
+    WatchResponse last = client.responses.getLast();
     assertThat(last.getCanceled()).isTrue();
     assertThat(last.getCompactRevision()).isEqualTo(5);
     assertThat(client.keys()).isEmpty();
   }
 
   @Test
-  void watchers_go_on_after_a_snapshot_has_replaced_the_state() throws IOException {
+  void watchers_continue_after_a_snapshot_is_installed() throws IOException {
     Client idle = new Client();
     watch(idle, "idle", "", 0);
     Client later = new Client();
@@ -386,7 +394,7 @@ class EtcdMachineTest {
     put("a", 0);
     put("a", 0);
     put("a", 0);
-    ask(
+    execute(
         Command.of(CompactionRequest.newBuilder().setRevision(5).build()),
         CompactionResponse.parser());
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -403,7 +411,7 @@ class EtcdMachineTest {
   }
 
   @Test
-  void watchers_of_keys_prefixes_and_other_ranges_see_their_keys_alone() {
+  void key_prefix_and_range_watchers_receive_only_matching_events() {
     List<Client> clients = new ArrayList<>();
     for (String[] range :
         new String[][] {{"ab", ""}, {"a", "b"}, {"aa", "ac"}, {"a", "\0"}, {"b", "c"}}) {
@@ -421,10 +429,10 @@ class EtcdMachineTest {
 
   @Test
   @Timeout(300)
-  void a_long_key_is_looked_up_once_for_each_length_of_a_prefix() {
+  void a_long_key_needs_only_one_lookup_per_watched_prefix_length() {
     Client client = new Client();
     watch(client, "a", "b", 0);
     put("a".repeat(1 << 20), 0);
-    assertThat(client.got.getLast().getEvents(0).getKv().getKey().size()).isEqualTo(1 << 20);
+    assertThat(client.responses.getLast().getEvents(0).getKv().getKey().size()).isEqualTo(1 << 20);
   }
 }

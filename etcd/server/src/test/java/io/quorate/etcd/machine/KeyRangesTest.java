@@ -20,7 +20,7 @@ class KeyRangesTest {
           List<KeyRange> ranges = new ArrayList<>();
           for (int left = random.below(8); left > 0; left--) {
             byte[] from = {(byte) random.below(KEYS)};
-            byte[] to = {(byte) random.below(KEYS)}; // Also empty ranges, and 0 for no end.
+            byte[] to = {(byte) random.below(KEYS)}; // May give an empty range; 0 is unbounded.
             KeyRange range = KeyRange.of(from, to);
             ranges.add(range);
             KeyRanges one = new KeyRanges();

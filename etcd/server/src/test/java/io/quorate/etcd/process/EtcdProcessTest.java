@@ -78,7 +78,7 @@ class EtcdProcessTest {
   }
 
   @Test
-  void the_initial_flags_count_at_the_first_start_only() throws Exception {
+  void the_initial_flags_apply_only_to_the_first_start() throws Exception {
     members.start(0, 1, "--initial-cluster-token=shop");
     ResponseHeader first = ids();
     members.stop(0);

@@ -17,7 +17,7 @@ class FlagsTest {
   }
 
   @Test
-  void a_flag_wins_over_its_variable_and_that_over_the_default() {
+  void flags_override_environment_variables_which_override_defaults() {
     Map<String, String> environment = Map.of("ETCD_NAME", "one", "ETCD_DATA_DIR", "there");
     Flags flags = Flags.read(List.of("-name", "two", "--client-cert-auth"), environment);
     assertThat(flags.get(Flags.NAME)).isEqualTo("two");
@@ -52,7 +52,7 @@ class FlagsTest {
           --wal-dir x | --wal-dir: unknown option
           --initial-cluster-state old | --initial-cluster-state: 'old' (expected: new or existing)
           """)
-  void wrong_flags_are_named_with_their_value(String arguments, String message) {
+  void an_invalid_flag_is_reported_with_its_name_and_value(String arguments, String message) {
     assertThatThrownBy(() -> EtcdProcess.start(flags(arguments.split(" "))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(message);
@@ -69,7 +69,7 @@ class FlagsTest {
   }
 
   @Test
-  void the_version_variable_of_an_image_is_not_a_flag() {
+  void the_etcd_version_environment_variable_is_ignored() {
     assertThat(Flags.read(List.of(), Map.of("ETCD_VERSION", "3.5")).isOn(Flags.VERSION)).isFalse();
   }
 
@@ -83,7 +83,7 @@ class FlagsTest {
   }
 
   @Test
-  void the_history_of_a_time_is_kept() {
+  void periodic_compaction_retains_the_configured_duration() {
     long start = Long.MAX_VALUE - 5;
     AutoCompaction compaction =
         AutoCompaction.of(flags("--auto-compaction-retention", "1h30m"), start);
@@ -107,7 +107,7 @@ class FlagsTest {
   }
 
   @Test
-  void so_many_revisions_are_kept() {
+  void revision_compaction_retains_the_configured_number_of_revisions() {
     AutoCompaction compaction =
         AutoCompaction.of(
             flags("--auto-compaction-mode=revision", "--auto-compaction-retention=100"), 0);

@@ -41,7 +41,7 @@ class RestoreTest {
   }
 
   /** Starts a cluster, and returns a backup that lacks its last write. */
-  private Path foundAndSave() throws IOException {
+  private Path bootstrapAndBackUp() throws IOException {
     for (int node = 0; node < NODES; node++) {
       start(node);
     }
@@ -58,7 +58,7 @@ class RestoreTest {
   }
 
   @Test
-  void a_new_cluster_begins_with_the_snapshot_of_another() throws Exception {
+  void a_snapshot_can_be_restored_into_a_new_cluster() throws Exception {
     members.start(0, 1);
     members.put(0, "key", "value");
     Path file = members.save(0);
@@ -92,7 +92,7 @@ class RestoreTest {
   @Tag("integration")
   @Test
   void a_member_that_is_restored_alone_is_refused_and_can_rejoin_empty() throws Exception {
-    restore(foundAndSave(), 2);
+    restore(bootstrapAndBackUp(), 2);
     assertThat(start(2).excluded().get())
         .contains(members.hexId(0), members.hexId(1), "start it on an empty data directory");
     members.wipe(2);
@@ -103,7 +103,7 @@ class RestoreTest {
   @Tag("long")
   @Test
   void an_old_member_is_refused_by_the_restored_majority_and_can_rejoin_empty() throws Exception {
-    Path backup = foundAndSave();
+    Path backup = bootstrapAndBackUp();
     members.close();
     restore(backup, 0);
     restore(backup, 1);
@@ -127,7 +127,7 @@ class RestoreTest {
   @Tag("long")
   @Test
   void members_that_are_restored_from_different_snapshots_do_not_mix() throws Exception {
-    Path first = foundAndSave();
+    Path first = bootstrapAndBackUp();
     Path second = members.save(0);
     members.close();
     restore(first, 0);
@@ -142,8 +142,8 @@ class RestoreTest {
 
   @Tag("long")
   @Test
-  void an_empty_member_does_not_found_a_cluster_beside_a_restored_one() throws Exception {
-    Path backup = foundAndSave();
+  void an_empty_member_does_not_bootstrap_if_its_only_running_peer_was_restored() throws Exception {
+    Path backup = bootstrapAndBackUp();
     members.close();
     restore(backup, 0);
     start(0);
@@ -152,7 +152,7 @@ class RestoreTest {
     assertThat(members.data(1)).doesNotExist();
   }
 
-  private void grow(int node) throws IOException {
+  private void addMember(int node) throws IOException {
     var add = MemberAddRequest.newBuilder().addPeerURLs(members.peer(node)).build();
     try (Client client = members.client(0)) {
       ClusterGrpc.newBlockingStub(client.channel).memberAdd(add);
@@ -164,14 +164,14 @@ class RestoreTest {
   @Tag("long")
   @Test
   void a_restored_cluster_takes_new_members_which_restart_without_flags() throws Exception {
-    Path backup = foundAndSave();
+    Path backup = bootstrapAndBackUp();
     members.close();
     members.wipe(0);
     members.restore(backup, 0, 1);
     members.startWith(0);
     assertThat(members.get(0, "key")).isEqualTo("saved");
     members.wipe(1);
-    grow(1);
+    addMember(1);
     members.close();
     members.startWith(0);
     members.startWith(1);
@@ -189,7 +189,7 @@ class RestoreTest {
   @Tag("long")
   @Test
   void the_last_member_recovers_a_cluster_that_has_lost_its_majority() throws Exception {
-    foundAndSave();
+    bootstrapAndBackUp();
     members.close();
     members.wipe(1);
     members.wipe(2);
@@ -198,7 +198,7 @@ class RestoreTest {
         .runSuccessfully();
     members.startWith(0);
     assertThat(members.get(0, "key")).isEqualTo("later");
-    grow(1);
+    addMember(1);
     assertThat(members.get(1, "key")).isEqualTo("later");
   }
 }

@@ -17,14 +17,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The store beside a simple model: a sorted map for each revision. */
+/**
+ * Compares the store with a reference model that keeps one sorted map per revision.
+ */
 class KeySpaceTest {
   private static final int REVISIONS = 1_500;
   private static final int KEYS = 60;
 
   private final KeySpace keys = new KeySpace();
 
-  /** What each revision must look like: key to value, creation, number and lease. */
+  /**
+   * For each revision, the expected value, create revision, version and lease of each key.
+   */
   private final List<TreeMap<String, String>> model =
       new ArrayList<>(List.of(new TreeMap<>(), new TreeMap<>()));
 
@@ -36,7 +40,7 @@ class KeySpaceTest {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
-  private static String shown(Version version) {
+  private static String describe(Version version) {
     return "%s created %d number %d lease %d"
         .formatted(text(version.value()), version.created(), version.number(), version.lease());
   }
@@ -80,7 +84,7 @@ class KeySpaceTest {
         range,
         revision,
         key -> {
-          found.put(text(key.key()), shown(key));
+          found.put(text(key.key()), describe(key));
           return true;
         });
     return found;
@@ -162,7 +166,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void a_prefix_ends_before_the_next_one() {
+  void a_prefix_range_ends_at_the_next_possible_prefix() {
     assertThat(KeyRange.prefix(bytes("a\u00ff\u00ff")).to()).isEqualTo(bytes("b"));
     assertThat(KeyRange.prefix(bytes("\u00ff")).to()).isNull();
     assertThat(KeyRange.only(bytes("a")).isSingle()).isTrue();

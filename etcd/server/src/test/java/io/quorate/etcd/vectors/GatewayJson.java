@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
-/** Answers as etcd's gateway for HTTP writes them. */
+/**
+ * Formats responses as JSON, in the same way as etcd's HTTP gateway.
+ */
 final class GatewayJson {
   private GatewayJson() {}
 
   static String write(Message message) {
-    return plain(json(message));
+    return normalized(json(message));
   }
 
   private static String json(Message message) {
@@ -44,10 +46,9 @@ final class GatewayJson {
   }
 
   /**
-   * Without what no two servers have in common: ids, terms, sizes, hashes and addresses. The
-   * recorded answers have a short form of the header, and an envelope around those of streams.
+   * Masks the values that differ between servers: ids, terms, sizes, hashes and addresses. Also expands the abbreviated header of recorded responses, and unwraps streamed ones.
    */
-  static String plain(String json) {
+  static String normalized(String json) {
     return json.replaceAll("\"rev=(\\d+) term=\\d+\"", "{\"revision\": \"$1\"}")
         .replace("\"rev=None term=2\"", "{}")
         .replaceAll("^\\{\"result\": (.*)}$", "$1")

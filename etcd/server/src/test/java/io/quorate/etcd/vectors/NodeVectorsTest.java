@@ -42,7 +42,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Sequences with watchers, renewals and times, each sent to a new node. */
+/**
+ * Replays the test vectors that need a whole node, such as watches and lease renewals.
+ */
 @Tag("integration")
 class NodeVectorsTest {
   private record Call(MethodDescriptor<?, ?> method, Message request) {}
@@ -81,13 +83,13 @@ class NodeVectorsTest {
               "lease_leases",
               new Call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())));
 
-  private final List<String> wrong = new ArrayList<>();
+  private final List<String> mismatches = new ArrayList<>();
 
   @Test
-  void a_node_answers_as_etcd_does(@TempDir Path directory) throws Exception {
+  void a_node_returns_the_same_responses_as_etcd(@TempDir Path directory) throws Exception {
     int number = 0;
     for (JsonNode sequence : Sequences.read()) {
-      if (Sequences.isOfTheState(sequence)) {
+      if (Sequences.needsOnlyState(sequence)) {
         continue;
       }
       try (EtcdNode node = EtcdNode.start(directory.resolve("" + number++))) {
@@ -96,14 +98,14 @@ class NodeVectorsTest {
         try {
           String difference = difference(channel, sequence.get("steps"));
           if (!difference.isEmpty()) {
-            wrong.add(sequence.get("source") + ": " + sequence.get("name") + "\n" + difference);
+            mismatches.add(sequence.get("source") + ": " + sequence.get("name") + "\n" + difference);
           }
         } finally {
           channel.shutdownNow();
         }
       }
     }
-    assertThat(wrong).isEmpty();
+    assertThat(mismatches).isEmpty();
   }
 
   private static String difference(Channel channel, JsonNode steps) throws Exception {
@@ -150,8 +152,8 @@ class NodeVectorsTest {
     if (call == null) {
       return "no such call: " + name;
     }
-    Object answer =
-        answer(channel, call, WireJson.read(step.get("request").get(name), call.request));
+    Object result =
+        result(channel, call, WireJson.read(step.get("request").get(name), call.request));
     if (step.has("fate")) {
       return "";
     }
@@ -160,36 +162,38 @@ class NodeVectorsTest {
             ? step.get("error").get("code").asInt()
                 + " "
                 + step.get("error").get("message").asString()
-            : answer instanceof Message kind
-                ? plain(WireJson.read(step.get("response"), kind))
+            : result instanceof Message kind
+                ? normalized(WireJson.read(step.get("response"), kind))
                 : "a response";
-    return answer.equals(expected) ? "" : "got %s%nexpected %s".formatted(answer, expected);
+    return result.equals(expected) ? "" : "got %s%nexpected %s".formatted(result, expected);
   }
 
-  @SuppressWarnings("unchecked") // The table has the request of each method.
-  private static Object answer(Channel channel, Call call, Message request) {
+  @SuppressWarnings("unchecked") // CALLS pairs each method with its request type.
+  private static Object result(Channel channel, Call call, Message request) {
     try {
-      Message answer =
+      Message result =
           (Message)
               ClientCalls.blockingUnaryCall(
                   channel,
                   (MethodDescriptor<Message, ?>) call.method,
                   CallOptions.DEFAULT,
                   request);
-      return plain(answer);
+      return normalized(result);
     } catch (StatusRuntimeException failed) {
       Status status = failed.getStatus();
       return status.getCode().value() + " " + status.getDescription();
     }
   }
 
-  /** Without what no two servers have in common: ids, the order of leases, the time left. */
-  private static Message plain(Message answer) {
-    Message.Builder plain = answer.toBuilder();
-    var header = answer.getDescriptorForType().findFieldByName("header");
-    ResponseHeader found = (ResponseHeader) answer.getField(header);
-    plain.setField(header, ResponseHeader.newBuilder().setRevision(found.getRevision()).build());
-    Message built = plain.build();
+  /**
+   * Removes legitimate differences between servers: ids, list order and the remaining TTL.
+   */
+  private static Message normalized(Message result) {
+    Message.Builder normalized = result.toBuilder();
+    var header = result.getDescriptorForType().findFieldByName("header");
+    ResponseHeader found = (ResponseHeader) result.getField(header);
+    normalized.setField(header, ResponseHeader.newBuilder().setRevision(found.getRevision()).build());
+    Message built = normalized.build();
     if (built instanceof LeaseLeasesResponse leases) {
       var sorted = new ArrayList<>(leases.getLeasesList());
       sorted.sort(Comparator.comparingLong(lease -> lease.getID()));

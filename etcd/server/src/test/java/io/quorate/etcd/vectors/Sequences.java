@@ -10,14 +10,18 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Sequences of requests with the answers of etcd's own tests. */
+/**
+ * Loads test vectors derived from etcd's own tests: request sequences with expected responses.
+ */
 final class Sequences {
-  private static final Set<String> OF_THE_STATE =
+  private static final Set<String> STATE_REQUESTS =
       Set.of("range", "put", "delete_range", "txn", "compaction", "lease_grant", "lease_revoke");
 
   private Sequences() {}
 
-  /** All of them; without the file the test is skipped. */
+  /**
+   * Reads all sequences, or skips the test if the file is missing.
+   */
   static List<JsonNode> read() throws IOException {
     Path file = Path.of(System.getProperty("quorate.vectors", ""), "etcd", "requests.jsonl");
     assumeTrue(Files.exists(file), "needs -Dquorate.vectors=FOLDER with etcd/requests.jsonl");
@@ -26,10 +30,12 @@ final class Sequences {
         .toList();
   }
 
-  /** Whether the replicated state alone can answer: without watchers, time and status. */
-  static boolean isOfTheState(JsonNode sequence) {
+  /**
+   * Returns whether a sequence needs only the replicated state, without watches or a clock.
+   */
+  static boolean needsOnlyState(JsonNode sequence) {
     for (JsonNode step : sequence.get("steps")) {
-      if (step.has("stream") || !OF_THE_STATE.containsAll(step.get("request").propertyNames())) {
+      if (step.has("stream") || !STATE_REQUESTS.containsAll(step.get("request").propertyNames())) {
         return false;
       }
     }

@@ -32,7 +32,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Sequences of requests with the answers of etcd's own tests, on the replicated state alone. */
+/**
+ * Replays test vectors derived from etcd's own tests directly against the replicated state.
+ */
 @Tag("integration")
 class StateVectorsTest {
   private static final LeaseTable.Timer NO_TIMER =
@@ -44,16 +46,16 @@ class StateVectorsTest {
         public void ends(LeaseTable.Lease lease) {}
       };
 
-  private final List<String> wrong = new ArrayList<>();
+  private final List<String> mismatches = new ArrayList<>();
 
   @Test
-  void the_state_answers_as_etcd_does() throws Exception {
+  void the_state_returns_the_same_responses_as_etcd() throws Exception {
     for (JsonNode sequence : Sequences.read()) {
-      if (Sequences.isOfTheState(sequence)) {
+      if (Sequences.needsOnlyState(sequence)) {
         sequence(sequence);
       }
     }
-    assertThat(wrong).isEmpty();
+    assertThat(mismatches).isEmpty();
   }
 
   private void sequence(JsonNode sequence) {
@@ -63,35 +65,35 @@ class StateVectorsTest {
         continue;
       }
       String name = step.get("request").propertyNames().iterator().next();
-      Object answer = answer(state, name, step.get("request").get(name));
-      Object expected = expected(step, answer);
-      if (!answer.equals(expected)) {
-        wrong.add(
+      Object result = result(state, name, step.get("request").get(name));
+      Object expected = expected(step, result);
+      if (!result.equals(expected)) {
+        mismatches.add(
             "%s: %s\n  %s\n  got      %s\n  expected %s"
                 .formatted(
                     sequence.get("source"),
                     sequence.get("name"),
                     step.get("request"),
-                    answer,
+                    result,
                     expected));
         return;
       }
     }
   }
 
-  private static Object expected(JsonNode step, Object answer) {
+  private static Object expected(JsonNode step, Object result) {
     if (step.has("fate")) {
-      return answer;
+      return result;
     }
     JsonNode error = step.get("error");
     if (error != null) {
       return error.get("code").asInt() + " " + error.get("message").asString();
     }
     JsonNode response = step.get("response");
-    return answer instanceof Message kind ? WireJson.read(response, kind) : response;
+    return result instanceof Message kind ? WireJson.read(response, kind) : response;
   }
 
-  private static Object answer(EtcdState state, String name, JsonNode json) {
+  private static Object result(EtcdState state, String name, JsonNode json) {
     try {
       switch (name) {
         case "range" -> {
@@ -116,9 +118,9 @@ class StateVectorsTest {
         }
         case "compaction" -> {
           CompactionRequest request = WireJson.read(json, CompactionRequest.getDefaultInstance());
-          Object answer = apply(state, Command.of(request), CompactionResponse.parser());
+          Object result = apply(state, Command.of(request), CompactionResponse.parser());
           while (state.keys().reclaim(2)) {}
-          return answer;
+          return result;
         }
         case "lease_grant" -> {
           LeaseGrantRequest request = WireJson.read(json, LeaseGrantRequest.getDefaultInstance());

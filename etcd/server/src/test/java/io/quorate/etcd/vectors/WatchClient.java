@@ -14,13 +14,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A watch stream, and what is expected on it. Events are compared watcher by watcher, as a server
- * may divide them differently over responses.
+ * A watch stream that checks its responses. Events are compared per watcher, because servers may batch them differently.
  */
 final class WatchClient implements StreamObserver<WatchResponse> {
   private static final int SECONDS_MAX = 60;
 
-  /** What came on a stream: responses without events, and the events of each watcher. */
+  /**
+   * The contents of a stream: responses without events, and the events of each watcher.
+   */
   private record Seen(List<WatchResponse> responses, TreeMap<Long, List<Event>> events) {
     Seen() {
       this(new ArrayList<>(), new TreeMap<>());
@@ -64,7 +65,9 @@ final class WatchClient implements StreamObserver<WatchResponse> {
     expected.add(response);
   }
 
-  /** Waits for what is expected; returns what differs, or an empty text. */
+  /**
+   * Waits for the expected responses. Returns the mismatch, or an empty string if there is none.
+   */
   String await() throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
     while (seen.size() < expected.size() && System.nanoTime() - end < 0) {

@@ -7,11 +7,12 @@ import com.google.protobuf.Message;
 import java.nio.charset.StandardCharsets;
 import tools.jackson.databind.JsonNode;
 
-/** Messages in the JSON of the vectors: as in proto3's, but each character of bytes is one byte. */
+/**
+ * Parses the JSON of test vectors: proto3 JSON, except that bytes are Latin-1 instead of Base64.
+ */
 final class WireJson {
   private WireJson() {}
 
-  /** Reads a message. */
   @SuppressWarnings("unchecked") // The builder of a T builds a T.
   static <T extends Message> T read(JsonNode json, T kind) {
     Message.Builder into = kind.newBuilderForType();

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counts the fields that requests had, and the answers that refused them. */
+/**
+ * Counts how often the generated requests set each field, and how often each outcome occurred.
+ */
 final class Coverage {
   private final Map<String, Integer> counts = new TreeMap<>();
 
@@ -28,16 +30,18 @@ final class Coverage {
             });
   }
 
-  void answered(String method, Object answer) {
-    count(method + " -> " + (answer instanceof Message ? "OK" : answer));
+  void recordOutcome(String method, Object result) {
+    count(method + " -> " + (result instanceof Message ? "OK" : result));
   }
 
   private void count(String what) {
     counts.merge(what, 1, Integer::sum);
   }
 
-  /** The fields of a request that it had less often than so many times. */
-  List<String> rarer(Message request, int times) {
+  /**
+   * Returns the fields of a request type that were set fewer than {@code times} times.
+   */
+  List<String> rareFields(Message request, int times) {
     return request.getDescriptorForType().getFields().stream()
         .map(FieldDescriptor::getFullName)
         .filter(name -> counts.getOrDefault(name, 0) < times)

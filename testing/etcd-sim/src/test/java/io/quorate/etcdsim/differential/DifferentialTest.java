@@ -22,16 +22,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The same random programs for the etcd of this machine and for ours. {@code -Dprograms=N} sets how
- * many, {@code -Dfrom=SEED} where they begin.
+ * Runs the same random request sequences ("programs") against the installed etcd and ours. {@code -Dprograms=N} sets their number, and {@code -Dfrom=SEED} the first seed.
  */
 @Tag("integration")
 class DifferentialTest {
-  /** Then both begin with an empty state again. */
-  private static final int PROGRAMS_OF_ONE_SERVER = 200;
+  /**
+   * The number of programs after which both servers are replaced by empty ones.
+   */
+  private static final int PROGRAMS_PER_SERVER = 200;
 
-  /** From so many programs on, each field of a request occurs often enough to be demanded. */
-  private static final int MANY = 5_000;
+  /**
+   * The number of programs from which the test also asserts that every request field is covered.
+   */
+  private static final int PROGRAMS_FOR_COVERAGE = 5_000;
 
   private static final int FIELD_MIN = 100;
 
@@ -47,28 +50,28 @@ class DifferentialTest {
           WatchCreateRequest.getDefaultInstance());
 
   @Test
-  void etcd_gives_the_same_answers(@TempDir Path directory) throws IOException {
+  void random_requests_get_the_same_responses_as_from_etcd(@TempDir Path directory) throws IOException {
     Optional<Program> etcd = Program.installed();
     assertThat(etcd).as("etcd is installed").isPresent();
     long from = Long.getLong("from", 1);
-    long end = from + Integer.getInteger("programs", PROGRAMS_OF_ONE_SERVER);
+    long end = from + Integer.getInteger("programs", PROGRAMS_PER_SERVER);
     Coverage coverage = new Coverage();
     List<String> differences = new ArrayList<>();
     for (long seed = from; seed < end && differences.size() < 3; ) {
       try (Programs programs =
           new Programs(etcd.get(), directory.resolve("from" + seed), coverage, differences)) {
-        long last = Math.min(end, seed + PROGRAMS_OF_ONE_SERVER);
-        boolean goesOn = true;
-        while (seed < last && goesOn) {
-          goesOn = programs.run(seed);
+        long last = Math.min(end, seed + PROGRAMS_PER_SERVER);
+        boolean canContinue = true;
+        while (seed < last && canContinue) {
+          canContinue = programs.run(seed);
           seed++;
         }
       }
     }
     System.out.println(coverage);
     assertThat(differences).as("from seed %d", from).isEmpty();
-    if (end - from >= MANY) {
-      assertThat(REQUESTS.stream().flatMap(each -> coverage.rarer(each, FIELD_MIN).stream()))
+    if (end - from >= PROGRAMS_FOR_COVERAGE) {
+      assertThat(REQUESTS.stream().flatMap(each -> coverage.rareFields(each, FIELD_MIN).stream()))
           .isEmpty();
     }
   }

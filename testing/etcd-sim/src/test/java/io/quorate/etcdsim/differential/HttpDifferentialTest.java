@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same HTTP requests for the etcd of this machine and for ours. */
+/**
+ * Sends the same HTTP requests to the installed etcd and to ours, and compares the responses.
+ */
 @Tag("integration")
 @Timeout(300)
 class HttpDifferentialTest {

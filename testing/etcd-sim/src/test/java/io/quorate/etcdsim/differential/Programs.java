@@ -41,15 +41,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Random programs for two servers, which must answer the same. A program goes on from the state
- * that the one before has left.
+ * Runs random request sequences ("programs") against etcd and our server, and records any difference in their responses. Each program starts from the state that the previous one left.
  */
 final class Programs implements AutoCloseable {
   private static final int STEPS = 20;
   private static final int DIFFERENCES_MAX = 3;
 
-  /** On a busy machine the process of etcd may not run for seconds. */
-  private static final long WATCH_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  /**
+   * Generous, because a busy machine can stall the etcd process for seconds.
+   */
+  private static final long WATCH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final Nodes real;
   private final EtcdFake ours;
@@ -59,8 +60,10 @@ final class Programs implements AutoCloseable {
   private final List<String> differences;
   private final List<String> steps = new ArrayList<>();
 
-  /** Responses of the watch streams. */
-  private final Semaphore news = new Semaphore(0);
+  /**
+   * Gets a permit for each response on either watch stream.
+   */
+  private final Semaphore arrivals = new Semaphore(0);
 
   private Requests requests = new Requests(new SplittableRandom(0));
 
@@ -79,7 +82,9 @@ final class Programs implements AutoCloseable {
     this.differences = differences;
   }
 
-  /** Runs a program; returns whether further ones make sense. */
+  /**
+   * Runs one program. Returns false if the servers have diverged and cannot be reused.
+   */
   boolean run(long seed) {
     steps.clear();
     Requests next = new Requests(new SplittableRandom(seed));
@@ -88,16 +93,17 @@ final class Programs implements AutoCloseable {
     requests = next;
     int before = differences.size();
     boolean watches = requests.oneIn(12);
-    // What a watcher of the past has seen when it is cancelled is a matter of time.
+    // A program either watches past revisions or cancels watchers, never both: the events that a
+    // lagging watcher gets before its cancellation depend on timing.
     boolean fromPast = requests.oneIn(2);
     if (watches && requests.oneIn(2)) {
-      // Not later: what a compaction takes from a watcher depends on how far it has got.
+      // Compact only before watching: the effect on a lagging watcher depends on timing.
       compact(seed);
     }
-    Side.@Nullable Watching expectedWatch = watches ? expected.watch(news) : null;
-    Side.@Nullable Watching foundWatch = watches ? found.watch(news) : null;
+    Side.@Nullable WatchRecorder expectedWatch = watches ? expected.watch(arrivals) : null;
+    Side.@Nullable WatchRecorder foundWatch = watches ? found.watch(arrivals) : null;
     if (expectedWatch != null && foundWatch != null) {
-      create(Requests.watchLastKey(), expectedWatch, foundWatch);
+      create(Requests.watchSentinel(), expectedWatch, foundWatch);
     }
     for (int step = 0; step < STEPS && differences.size() == before; step++) {
       if (expectedWatch != null && foundWatch != null && requests.oneIn(3)) {
@@ -109,7 +115,7 @@ final class Programs implements AutoCloseable {
         }
         create(request, expectedWatch, foundWatch);
         if (request.hasCancelRequest()) {
-          // An unknown watcher has no answer, so the next request tells when both have read it.
+          // Cancelling an unknown watcher has no response, so use another request as a barrier.
           create(Requests.watchNothing(), expectedWatch, foundWatch);
         }
       } else if (watches && requests.oneIn(6)) {
@@ -121,7 +127,7 @@ final class Programs implements AutoCloseable {
     if (expectedWatch != null && foundWatch != null) {
       if (differences.size() == before) {
         settle(seed, expectedWatch, foundWatch);
-        same(seed, expectedWatch, foundWatch);
+        awaitEqual(seed, expectedWatch, foundWatch);
       }
       expectedWatch.close();
       foundWatch.close();
@@ -129,52 +135,57 @@ final class Programs implements AutoCloseable {
     return differences.size() < DIFFERENCES_MAX && differences.size() == before;
   }
 
-  /** Sends a request, and waits until it is answered: later ones must meet the same watchers. */
-  private void create(WatchRequest request, Side.Watching expectedWatch, Side.Watching foundWatch) {
+  /**
+   * Sends a watch request to both servers, and waits until all creations are acknowledged.
+   */
+  private void create(WatchRequest request, Side.WatchRecorder expectedWatch, Side.WatchRecorder foundWatch) {
     expectedWatch.send(request);
     foundWatch.send(request);
-    while (!expectedWatch.isAnswered() || !foundWatch.isAnswered()) {
-      news.acquireUninterruptibly();
+    while (!expectedWatch.isAcknowledged() || !foundWatch.isAcknowledged()) {
+      arrivals.acquireUninterruptibly();
     }
   }
 
-  /** Waits until all watchers that are not behind have seen what has happened. */
-  private void settle(long seed, Side.Watching expectedWatch, Side.Watching foundWatch) {
-    PutRequest last = PutRequest.newBuilder().setKey(Requests.LAST_KEY).build();
-    // The first answer may overtake those of other watchers that wait. The second one is behind
-    // them.
+  /**
+   * Writes a sentinel key, and waits until the synced watchers have received all earlier events.
+   */
+  private void settle(long seed, Side.WatchRecorder expectedWatch, Side.WatchRecorder foundWatch) {
+    PutRequest last = PutRequest.newBuilder().setKey(Requests.SENTINEL_KEY).build();
+    // The first sentinel event may overtake pending events of other watchers; the second cannot.
     for (int round = 0; round < 2; round++) {
-      int before = expectedWatch.lastEvents();
-      int beforeHere = foundWatch.lastEvents();
+      int before = expectedWatch.sentinelEvents();
+      int oursBefore = foundWatch.sentinelEvents();
       compare(seed, KVGrpc.getPutMethod(), last);
-      long end = System.nanoTime() + WATCH_PATIENCE_NANOS;
-      while (expectedWatch.lastEvents() == before || foundWatch.lastEvents() == beforeHere) {
+      long end = System.nanoTime() + WATCH_TIMEOUT_NANOS;
+      while (expectedWatch.sentinelEvents() == before || foundWatch.sentinelEvents() == oursBefore) {
         if (System.nanoTime() - end > 0) {
-          differ(seed, expectedWatch.told(0), foundWatch.told(0));
+          recordDifference(seed, expectedWatch.transcript(0), foundWatch.transcript(0));
           return;
         }
-        awaitNews();
+        awaitResponse();
       }
     }
   }
 
-  /** Waits until both streams have told the same. */
-  private void same(long seed, Side.Watching expectedWatch, Side.Watching foundWatch) {
-    long end = System.nanoTime() + WATCH_PATIENCE_NANOS;
-    while (!expectedWatch.isAnswered()
-        || !foundWatch.isAnswered()
-        || !expectedWatch.told(requests.compacted).equals(foundWatch.told(requests.compacted))) {
+  /**
+   * Waits until both streams have delivered the same responses, or records a difference.
+   */
+  private void awaitEqual(long seed, Side.WatchRecorder expectedWatch, Side.WatchRecorder foundWatch) {
+    long end = System.nanoTime() + WATCH_TIMEOUT_NANOS;
+    while (!expectedWatch.isAcknowledged()
+        || !foundWatch.isAcknowledged()
+        || !expectedWatch.transcript(requests.compacted).equals(foundWatch.transcript(requests.compacted))) {
       if (System.nanoTime() - end > 0) {
-        differ(seed, expectedWatch.told(requests.compacted), foundWatch.told(requests.compacted));
+        recordDifference(seed, expectedWatch.transcript(requests.compacted), foundWatch.transcript(requests.compacted));
         return;
       }
-      awaitNews();
+      awaitResponse();
     }
   }
 
-  private void awaitNews() {
+  private void awaitResponse() {
     try {
-      boolean unused = news.tryAcquire(1, TimeUnit.SECONDS);
+      boolean unused = arrivals.tryAcquire(1, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -216,22 +227,22 @@ final class Programs implements AutoCloseable {
 
   private void compact(long seed) {
     var request = requests.compact();
-    Object answer = compare(seed, KVGrpc.getCompactMethod(), request);
-    if (answer instanceof CompactionResponse) {
+    Object result = compare(seed, KVGrpc.getCompactMethod(), request);
+    if (result instanceof CompactionResponse) {
       requests.compacted = request.getRevision();
     }
   }
 
   private void grant(long seed) {
     if (requests.oneIn(6)) {
-      // It lives for two seconds: whether it is still there to be revoked is a matter of time.
+      // This lease can expire before it is revoked, so the revocation is not compared.
       long lease = 50;
       LeaseGrantRequest request =
           LeaseGrantRequest.newBuilder().setID(lease).setTTL(requests.random(4) - 1).build();
       compare(seed, LeaseGrpc.getLeaseGrantMethod(), request);
       LeaseRevokeRequest end = LeaseRevokeRequest.newBuilder().setID(lease).build();
-      expected.ask(LeaseGrpc.getLeaseRevokeMethod(), end).join();
-      found.ask(LeaseGrpc.getLeaseRevokeMethod(), end).join();
+      expected.call(LeaseGrpc.getLeaseRevokeMethod(), end).join();
+      found.call(LeaseGrpc.getLeaseRevokeMethod(), end).join();
     } else {
       LeaseGrantRequest request = requests.grant();
       if (request.getID() != 0) {
@@ -246,7 +257,9 @@ final class Programs implements AutoCloseable {
     check(seed, "LeaseKeepAlive", expected.renew(lease), found.renew(lease));
   }
 
-  /** A name that nobody else has, so that nothing waits. */
+  /**
+   * Returns a name that is unique to the program, so that locks and elections never block.
+   */
   private ByteString name(long seed) {
     return ByteString.copyFromUtf8("x" + seed);
   }
@@ -277,7 +290,7 @@ final class Programs implements AutoCloseable {
     }
     LeaderKey leader = LeaderKey.newBuilder().setName(name(seed)).setLease(lease).build();
     for (int round = 0; round < 2; round++) {
-      Object answer =
+      Object result =
           compare(
               seed,
               ElectionGrpc.getCampaignMethod(),
@@ -286,7 +299,7 @@ final class Programs implements AutoCloseable {
                   .setLease(lease)
                   .setValue(ByteString.copyFromUtf8("v" + requests.random(2)))
                   .build());
-      if (answer instanceof CampaignResponse won) {
+      if (result instanceof CampaignResponse won) {
         leader = won.getLeader();
       }
     }
@@ -335,31 +348,31 @@ final class Programs implements AutoCloseable {
     String name = method.getBareMethodName();
     steps.add(name + " " + Side.text(request));
     return check(
-        seed, String.valueOf(name), expected.ask(method, request), found.ask(method, request));
+        seed, String.valueOf(name), expected.call(method, request), found.call(method, request));
   }
 
   private Object check(
-      long seed, String method, CompletableFuture<Object> asked, CompletableFuture<Object> here) {
-    Object answer = asked.join();
-    Object ourAnswer = here.join();
-    coverage.answered(method, answer);
-    if (!answer.equals(ourAnswer)) {
-      differ(seed, Side.text(answer), Side.text(ourAnswer));
+      long seed, String method, CompletableFuture<Object> etcdCall, CompletableFuture<Object> ourCall) {
+    Object result = etcdCall.join();
+    Object ourResult = ourCall.join();
+    coverage.recordOutcome(method, result);
+    if (!result.equals(ourResult)) {
+      recordDifference(seed, Side.text(result), Side.text(ourResult));
     }
-    if (answer instanceof Message message) {
+    if (result instanceof Message message) {
       var header = message.getDescriptorForType().findFieldByName("header");
       if (header != null && message.hasField(header)) {
         requests.revision = ((ResponseHeader) message.getField(header)).getRevision();
       }
     }
-    return answer;
+    return result;
   }
 
-  private void differ(long seed, String etcd, String quorate) {
+  private void recordDifference(long seed, String etcd, String quorate) {
     String last = String.join("\n", steps.subList(Math.max(0, steps.size() - 4), steps.size()));
     String difference =
         "seed %d, after%n%s%netcd:    %s%nquorate: %s".formatted(seed, last, etcd, quorate);
-    System.out.println(difference); // The end may be minutes away.
+    System.out.println(difference); // Print it now; the test may run for minutes more.
     differences.add(difference);
   }
 

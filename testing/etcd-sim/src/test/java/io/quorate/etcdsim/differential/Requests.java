@@ -15,14 +15,18 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** Draws requests that touch the same few keys, leases and revisions, wrong ones among them. */
+/**
+ * Generates random requests, some of them invalid, over a small set of keys, leases and revisions.
+ */
 final class Requests {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  /** Never written by requests of this class: watchers of it mark an end. */
-  static final ByteString LAST_KEY = ByteString.copyFromUtf8("~");
+  /**
+   * A key that generated requests never put. Its events act as a barrier on a watch stream.
+   */
+  static final ByteString SENTINEL_KEY = ByteString.copyFromUtf8("~");
 
-  static final long LAST_ID = 99;
+  static final long SENTINEL_WATCH_ID = 99;
 
   private static final int LEASES = 5;
 
@@ -38,7 +42,9 @@ final class Requests {
 
   private final SplittableRandom random;
 
-  /** What the servers said last. */
+  /**
+   * The latest revision that etcd reported.
+   */
   long revision = 1;
 
   long compacted;
@@ -76,8 +82,10 @@ final class Requests {
     return oneIn(20) ? -1 : random.nextInt(LEASES);
   }
 
-  /** A revision near those that matter: the latest one and the compacted one. */
-  long near() {
+  /**
+   * Returns a random revision, biased toward the boundaries: the latest and the compacted one.
+   */
+  long randomRevision() {
     return switch (random.nextInt(12)) {
       case 0 -> compacted + random.nextInt(-1, 2);
       case 1 -> revision + random.nextInt(1, 3);
@@ -93,24 +101,24 @@ final class Requests {
       request.setLimit(random.nextInt(-1, 4));
     }
     if (oneIn(3)) {
-      request.setRevision(near());
+      request.setRevision(randomRevision());
     }
     if (oneIn(2)) {
-      // An unknown target would end etcd 3.4.
+      // Only valid sort targets: an unknown one crashes etcd 3.4.
       request.setSortOrderValue(random.nextInt(3)).setSortTargetValue(random.nextInt(5));
     }
     request.setSerializable(oneIn(6)).setKeysOnly(oneIn(5)).setCountOnly(oneIn(6));
     if (oneIn(8)) {
-      request.setMinModRevision(near());
+      request.setMinModRevision(randomRevision());
     }
     if (oneIn(8)) {
-      request.setMaxModRevision(near());
+      request.setMaxModRevision(randomRevision());
     }
     if (oneIn(8)) {
-      request.setMinCreateRevision(near());
+      request.setMinCreateRevision(randomRevision());
     }
     if (oneIn(8)) {
-      request.setMaxCreateRevision(near());
+      request.setMaxCreateRevision(randomRevision());
     }
     return request.build();
   }
@@ -136,9 +144,11 @@ final class Requests {
         .build();
   }
 
-  /** Not to revision 0: etcd carries that out once, and then does not cancel watchers before it. */
+  /**
+   * Avoids revision 0, which etcd accepts once but then does not apply to earlier watchers.
+   */
   CompactionRequest compact() {
-    long wanted = near();
+    long wanted = randomRevision();
     return CompactionRequest.newBuilder()
         .setRevision(wanted == 0 ? 1 : wanted)
         .setPhysical(oneIn(2))
@@ -153,12 +163,11 @@ final class Requests {
   }
 
   /**
-   * A transaction; none that deletes a key and then wants to keep its value or lease, which ends
-   * the process of etcd 3.4.
+   * Returns a random transaction. It never combines an unbounded deletion with {@code ignore_value} or {@code ignore_lease}, because that can crash etcd 3.4.
    */
   TxnRequest txn() {
     TxnRequest request = txn(0);
-    while (deletesToTheEnd(request) && keeps(request)) {
+    while (deletesToTheEnd(request) && ignoresValueOrLease(request)) {
       request = txn(0);
     }
     return request;
@@ -183,7 +192,7 @@ final class Requests {
         .anyMatch(each -> each.getRequestDeleteRange().getRangeEnd().equals(ZERO));
   }
 
-  private static boolean keeps(TxnRequest request) {
+  private static boolean ignoresValueOrLease(TxnRequest request) {
     return operations(request)
         .anyMatch(
             each -> each.getRequestPut().getIgnoreValue() || each.getRequestPut().getIgnoreLease());
@@ -225,8 +234,8 @@ final class Requests {
     }
     switch (random.nextInt(5)) {
       case 0 -> compare.setTarget(Compare.CompareTarget.VERSION).setVersion(random.nextInt(3));
-      case 1 -> compare.setTarget(Compare.CompareTarget.CREATE).setCreateRevision(near());
-      case 2 -> compare.setTarget(Compare.CompareTarget.MOD).setModRevision(near());
+      case 1 -> compare.setTarget(Compare.CompareTarget.CREATE).setCreateRevision(randomRevision());
+      case 2 -> compare.setTarget(Compare.CompareTarget.MOD).setModRevision(randomRevision());
       case 3 -> compare.setTarget(Compare.CompareTarget.VALUE).setValue(value());
       default -> compare.setTarget(Compare.CompareTarget.LEASE).setLease(lease());
     }
@@ -247,8 +256,8 @@ final class Requests {
         .setFragment(oneIn(2))
         .setProgressNotify(oneIn(4));
     if (fromPast && oneIn(2)) {
-      // From a negative one etcd tells nothing that happens within some 100 ms.
-      create.setStartRevision(Math.max(0, near()));
+      // With a negative start revision, etcd omits the events of the first 100 ms or so.
+      create.setStartRevision(Math.max(0, randomRevision()));
     }
     if (oneIn(4)) {
       create.addFiltersValue(random.nextInt(2));
@@ -259,7 +268,9 @@ final class Requests {
     return request.build();
   }
 
-  /** Is refused: the range ends before it begins. */
+  /**
+   * Returns a watch request that is always rejected, because its range is empty.
+   */
   static WatchRequest watchNothing() {
     return WatchRequest.newBuilder()
         .setCreateRequest(
@@ -269,9 +280,9 @@ final class Requests {
         .build();
   }
 
-  static WatchRequest watchLastKey() {
+  static WatchRequest watchSentinel() {
     return WatchRequest.newBuilder()
-        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(LAST_KEY).setWatchId(LAST_ID))
+        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(SENTINEL_KEY).setWatchId(SENTINEL_WATCH_ID))
         .build();
   }
 }

@@ -31,9 +31,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
-/** One of the two servers. Its answers are normalised: what may differ is left out. */
+/**
+ * A client for one of the two compared servers. It removes legitimate differences from responses.
+ */
 final class Side implements AutoCloseable {
-  private static final int PATIENCE_SECONDS = 20;
+  private static final int TIMEOUT_SECONDS = 20;
 
   private final ManagedChannel channel;
 
@@ -42,44 +44,48 @@ final class Side implements AutoCloseable {
   }
 
   /** A message in one line. */
-  static String text(Object answer) {
-    return answer instanceof Message message
+  static String text(Object result) {
+    return result instanceof Message message
         ? TextFormat.printer().emittingSingleLine(true).printToString(message)
-        : answer.toString();
+        : result.toString();
   }
 
-  /** Sends a request; the answer is a normalised message, or the status and its text. */
-  <Q extends Message, R> CompletableFuture<Object> ask(MethodDescriptor<Q, R> method, Q request) {
-    CompletableFuture<Object> answer = new CompletableFuture<>();
+  /**
+   * Sends a request. The result is the normalised response, or the error's status and message.
+   */
+  <Q extends Message, R> CompletableFuture<Object> call(MethodDescriptor<Q, R> method, Q request) {
+    CompletableFuture<Object> result = new CompletableFuture<>();
     ClientCalls.asyncUnaryCall(
-        channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, SECONDS)),
+        channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, SECONDS)),
         request,
-        new First<R>(answer));
-    return answer;
+        new First<R>(result));
+    return result;
   }
 
   CompletableFuture<Object> renew(long lease) {
-    CompletableFuture<Object> answer = new CompletableFuture<>();
+    CompletableFuture<Object> result = new CompletableFuture<>();
     StreamObserver<LeaseKeepAliveRequest> stream =
         LeaseGrpc.newStub(channel)
-            .withDeadlineAfter(PATIENCE_SECONDS, SECONDS)
-            .leaseKeepAlive(new First<LeaseKeepAliveResponse>(answer));
+            .withDeadlineAfter(TIMEOUT_SECONDS, SECONDS)
+            .leaseKeepAlive(new First<LeaseKeepAliveResponse>(result));
     stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
     stream.onCompleted();
-    return answer;
+    return result;
   }
 
-  /** Completes with the first answer. */
-  private record First<R>(CompletableFuture<Object> answer) implements StreamObserver<R> {
+  /**
+   * Completes a future with the first response or error.
+   */
+  private record First<R>(CompletableFuture<Object> result) implements StreamObserver<R> {
     @Override
     public void onNext(R response) {
-      answer.complete(normalised((Message) response));
+      result.complete(normalised((Message) response));
     }
 
     @Override
     public void onError(Throwable failed) {
       Status status = Status.fromThrowable(failed);
-      answer.complete(status.getCode() + ": " + status.getDescription());
+      result.complete(status.getCode() + ": " + status.getDescription());
     }
 
     @Override
@@ -95,7 +101,7 @@ final class Side implements AutoCloseable {
     }
     return switch (builder) {
       case LeaseTimeToLiveResponse.Builder ttl -> {
-        // A running time differs by what passed between the two.
+        // The remaining TTL depends on timing.
         if (ttl.getTTL() > 0 && ttl.getTTL() <= ttl.getGrantedTTL()) {
           ttl.setTTL(1);
         }
@@ -115,26 +121,30 @@ final class Side implements AutoCloseable {
   }
 
   /**
-   * Begins a stream.
+   * Opens a watch stream.
    *
-   * @param news released for each response
+   * @param arrivals released for each response
    */
-  Watching watch(Semaphore news) {
-    return new Watching(news);
+  WatchRecorder watch(Semaphore arrivals) {
+    return new WatchRecorder(arrivals);
   }
 
-  /** What one stream has told about each watcher, however it was divided over responses. */
-  final class Watching implements StreamObserver<WatchResponse>, AutoCloseable {
-    private final TreeMap<Long, List<Object>> told = new TreeMap<>();
+  /**
+   * Records the responses of a stream per watcher, regardless of how they were batched.
+   */
+  final class WatchRecorder implements StreamObserver<WatchResponse>, AutoCloseable {
+    private final TreeMap<Long, List<Object>> transcript = new TreeMap<>();
     private final StreamObserver<WatchRequest> stream;
-    private final Semaphore news;
-    private int lastEvents;
+    private final Semaphore arrivals;
+    private int sentinelEvents;
 
-    /** Requests to create a watcher that are not answered yet. */
+    /**
+     * The number of create requests that have no response yet.
+     */
     private int waiting;
 
-    Watching(Semaphore news) {
-      this.news = news;
+    WatchRecorder(Semaphore arrivals) {
+      this.arrivals = arrivals;
       stream = WatchGrpc.newStub(channel).watch(this);
     }
 
@@ -145,7 +155,7 @@ final class Side implements AutoCloseable {
 
     @Override
     public synchronized void onNext(WatchResponse response) {
-      List<Object> all = told.computeIfAbsent(response.getWatchId(), id -> new ArrayList<>());
+      List<Object> all = transcript.computeIfAbsent(response.getWatchId(), id -> new ArrayList<>());
       if (response.getCreated() || response.getCanceled()) {
         waiting -= response.getCreated() ? 1 : 0;
         WatchResponse.Builder kept = response.toBuilder().clearEvents().clearHeader();
@@ -155,33 +165,33 @@ final class Side implements AutoCloseable {
         all.add(kept.build());
       }
       for (Event event : response.getEventsList()) {
-        if (!event.getKv().getKey().equals(Requests.LAST_KEY)) {
+        if (!event.getKv().getKey().equals(Requests.SENTINEL_KEY)) {
           all.add(event);
-        } else if (response.getWatchId() == Requests.LAST_ID
+        } else if (response.getWatchId() == Requests.SENTINEL_WATCH_ID
             && event.getType() == Event.EventType.PUT) {
-          lastEvents++;
+          sentinelEvents++;
         }
       }
-      news.release();
+      arrivals.release();
     }
 
-    synchronized boolean isAnswered() {
+    synchronized boolean isAcknowledged() {
       return waiting == 0;
     }
 
-    /** How often the watcher of the last key has seen it written. */
-    synchronized int lastEvents() {
-      return lastEvents;
+    /**
+     * Returns the number of puts to the sentinel key that this stream has received.
+     */
+    synchronized int sentinelEvents() {
+      return sentinelEvents;
     }
 
     /**
-     * All that was told, in one text. A key that was deleted in the compacted revision is left out
-     * there: before its change 18274, which is in 3.4.35, etcd drops it some time after the
-     * compaction.
+     * Returns all recorded responses as text. Omits the events of a key that was deleted at the compacted revision, because etcd before 3.4.35 (etcd-io/etcd#18274) drops them at an unpredictable time after the compaction.
      */
-    synchronized String told(long compacted) {
+    synchronized String transcript(long compacted) {
       StringBuilder text = new StringBuilder();
-      told.forEach(
+      transcript.forEach(
           (watcher, all) -> {
             text.append("\n  ").append(watcher).append(':');
             all.stream()
@@ -191,14 +201,14 @@ final class Side implements AutoCloseable {
       return text.toString();
     }
 
-    private static boolean isDropped(List<Object> all, Object told, long compacted) {
-      return told instanceof Event event
+    private static boolean isDropped(List<Object> all, Object item, long compacted) {
+      return item instanceof Event event
           && event.getKv().getModRevision() <= compacted
           && all.stream().anyMatch(other -> isDeletion(other, event.getKv()));
     }
 
-    private static boolean isDeletion(Object told, KeyValue key) {
-      return told instanceof Event event
+    private static boolean isDeletion(Object item, KeyValue key) {
+      return item instanceof Event event
           && event.getType() == Event.EventType.DELETE
           && event.getKv().getModRevision() == key.getModRevision()
           && event.getKv().getKey().equals(key.getKey());

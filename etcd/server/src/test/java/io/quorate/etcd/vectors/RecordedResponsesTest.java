@@ -35,12 +35,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Requests that are easy to answer wrongly, with the answers of etcd 3.4.23, in their order. */
+/**
+ * Replays edge-case requests, and compares the responses with those recorded from etcd 3.4.23.
+ */
 @Tag("integration")
-class AnswersTest {
+class RecordedResponsesTest {
   /**
-   * The name of an answer, the call, and the request. Those without a name are preparations. The
-   * answer "hashkv" is that of the gateway's path for {@code Hash}.
+   * Each line has the name of a recorded response, the method and the request. Lines without a name only set up state. The response named "hashkv" was recorded from the gateway's path for {@code Hash}.
    */
   private static final String REQUESTS =
       """
@@ -144,26 +145,26 @@ class AnswersTest {
                   method -> method));
 
   @Test
-  void tricky_requests_are_answered_as_by_etcd() throws Exception {
+  void edge_case_requests_get_the_same_responses_as_from_etcd() throws Exception {
     Map<String, String> expected = expected();
-    List<String> wrong = new ArrayList<>();
+    List<String> mismatches = new ArrayList<>();
     try (EtcdFake etcd = EtcdFake.start()) {
       for (String line : requests().lines().toList()) {
         String[] parts = line.split("\\|", 3);
         etcd.advance(Duration.ofMillis(1));
-        String answer = answer(etcd.channel(), methods.get(parts[1].strip()), parts[2]);
+        String result = result(etcd.channel(), methods.get(parts[1].strip()), parts[2]);
         if (parts[0].isBlank()) {
           continue;
         }
         String real = expected.remove(parts[0].strip());
-        if (real == null || !answer.startsWith(real)) {
-          wrong.add("%s%n  got      %s%n  expected %s".formatted(parts[0], answer, real));
+        if (real == null || !result.startsWith(real)) {
+          mismatches.add("%s%n  got      %s%n  expected %s".formatted(parts[0], result, real));
         }
       }
-      assertThat(wrong).isEmpty();
+      assertThat(mismatches).isEmpty();
       assertThat(expected).containsOnlyKeys(UNIMPLEMENTED.keySet());
       for (String name : UNIMPLEMENTED.values()) {
-        assertThat(answer(etcd.channel(), unknown(name), "")).startsWith("12 ");
+        assertThat(result(etcd.channel(), unknown(name), "")).startsWith("12 ");
       }
     }
   }
@@ -180,13 +181,13 @@ class AnswersTest {
     Path file =
         Path.of(System.getProperty("quorate.vectors", "")).resolve("etcd-3.4.23-answers.txt");
     assumeTrue(Files.exists(file), "needs -Dquorate.vectors=FOLDER with " + file.getFileName());
-    Map<String, String> answers = new HashMap<>();
+    Map<String, String> responses = new HashMap<>();
     for (String line : Files.readAllLines(file)) {
       String[] parts = line.split(" -> ", 2);
       // The reported version is a documented difference.
-      answers.put(parts[0], GatewayJson.plain(errorOr(parts[1])).replace("3.4.23", "3.4.38"));
+      responses.put(parts[0], GatewayJson.normalized(errorOr(parts[1])).replace("3.4.23", "3.4.38"));
     }
-    return answers;
+    return responses;
   }
 
   private static String errorOr(String json) {
@@ -197,8 +198,8 @@ class AnswersTest {
     return error.get("code") + " " + error.get("message").asString();
   }
 
-  @SuppressWarnings("unchecked") // The marshaller of a method knows its request.
-  private static String answer(Channel channel, MethodDescriptor<?, ?> method, String request) {
+  @SuppressWarnings("unchecked") // The request is built from the method's own prototype.
+  private static String result(Channel channel, MethodDescriptor<?, ?> method, String request) {
     Message kind =
         (Message) ((PrototypeMarshaller<?>) method.getRequestMarshaller()).getMessagePrototype();
     try {
