@@ -142,7 +142,9 @@ final class ConfigHistory {
                 .map(stored -> new Version(number, stored.at(), stored.entries())));
   }
 
-  /** Stops at a missing part, which leaves a document that cannot be decoded. */
+  /**
+   * Concatenates the parts. A missing part truncates the document, so that decoding it fails.
+   */
   private CompletableFuture<ByteString> readParts(ByteString prefix, int index, int count) {
     if (index >= count) {
       return completedFuture(ByteString.EMPTY);

@@ -78,7 +78,7 @@ public final class ConfigView<T> implements AutoCloseable {
     this.closed = closed;
     listeners = new Listeners<>(executor);
     results = new Results(loop, executor);
-    mirror = mirrors.apply(new Follower());
+    mirror = mirrors.apply(new ChangeListener());
   }
 
   /**
@@ -168,12 +168,14 @@ public final class ConfigView<T> implements AutoCloseable {
           () -> {
             current = found;
             freshness = new Freshness.Saved(saved.at());
-            listeners.tell(found);
+            listeners.dispatch(found);
           });
     }
   }
 
-  /** Only the loop knows the last valid value: one that was just read may still be queued. */
+  /**
+   * Publishes a parse result. The fallback to the last valid value happens here, on the event loop, because the reader's thread could miss a valid value that is still queued for publication.
+   */
   private void publish(ConfigSnapshot<T> found, long revision) {
     current =
         found.rejected().isEmpty()
@@ -181,7 +183,7 @@ public final class ConfigView<T> implements AutoCloseable {
             : new ConfigSnapshot<>(current.value(), current.revision(), found.rejected());
     freshness = freshnessAt(revision);
     first.complete(current);
-    listeners.tell(current);
+    listeners.dispatch(current);
   }
 
   private Freshness freshnessAt(long revision) {
@@ -199,7 +201,7 @@ public final class ConfigView<T> implements AutoCloseable {
     }
   }
 
-  private final class Follower implements KeyMirror.Listener {
+  private final class ChangeListener implements KeyMirror.Listener {
     @Override
     public void changed(NavigableSet<ByteString> keys) {
       Map<String, String> entries = new TreeMap<>();

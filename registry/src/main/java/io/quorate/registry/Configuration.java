@@ -103,12 +103,12 @@ public final class Configuration {
 
   /** Reads the current entries. */
   public CompletableFuture<Map<String, String>> entries() {
-    return results.ask(() -> read().thenApply(state -> Map.copyOf(state.entries)));
+    return results.callOnLoop(() -> read().thenApply(state -> Map.copyOf(state.entries)));
   }
 
   /** Reads the stored versions, newest first. A corrupt version is skipped and logged. */
   public CompletableFuture<List<Version>> history() {
-    return results.ask(history::readAll);
+    return results.callOnLoop(history::readAll);
   }
 
   /**
@@ -122,7 +122,7 @@ public final class Configuration {
    *     changed; fails with an {@link IllegalArgumentException} if the change is too large
    */
   public CompletableFuture<Long> change(UnaryOperator<Map<String, String>> change) {
-    return metrics.traced("configure", name, () -> results.ask(() -> write(change)));
+    return metrics.traced("configure", name, () -> results.callOnLoop(() -> write(change)));
   }
 
   /**
@@ -147,7 +147,7 @@ public final class Configuration {
    *     history does not contain the requested one
    */
   public CompletableFuture<Long> rollback(long number) {
-    return results.ask(
+    return results.callOnLoop(
         () ->
             history
                 .read(number)
@@ -198,18 +198,18 @@ public final class Configuration {
             state ->
                 results
                     .from(() -> Map.copyOf(change.apply(new TreeMap<>(state.entries))))
-                    .thenCompose(wanted -> write(state, wanted, change)));
+                    .thenCompose(desired -> write(state, desired, change)));
   }
 
   private CompletableFuture<Long> write(
-      State state, Map<String, String> wanted, UnaryOperator<Map<String, String>> change) {
+      State state, Map<String, String> desired, UnaryOperator<Map<String, String>> change) {
     // Built first, so that a change that is too large is rejected before anything is written.
-    TxnRequest update = transaction(state, wanted);
+    TxnRequest update = transaction(state, desired);
     return isRecorded(state)
         .thenCompose(
             isRecorded -> {
               long present = isRecorded ? state.latest : state.latest + 1;
-              long next = wanted.equals(state.entries) ? present : present + 1;
+              long next = desired.equals(state.entries) ? present : present + 1;
               CompletableFuture<Boolean> recorded =
                   isRecorded
                       ? completedFuture(true)
@@ -218,7 +218,7 @@ public final class Configuration {
                   .thenCompose(
                       isDone ->
                           isDone && next > present
-                              ? commit(update, next, wanted)
+                              ? commit(update, next, desired)
                               : completedFuture(isDone))
                   .thenCompose(isDone -> isDone ? completedFuture(next) : write(change));
             });
@@ -252,9 +252,11 @@ public final class Configuration {
         .thenApply(TxnResponse::getSucceeded);
   }
 
-  /** Returns the transaction that writes the differences if the entries are still as they were. */
-  private TxnRequest transaction(State state, Map<String, String> wanted) {
-    List<RequestOp> operations = differences(state.entries, wanted);
+  /**
+   * Returns a transaction that writes the differences, provided the entries are unchanged since read.
+   */
+  private TxnRequest transaction(State state, Map<String, String> desired) {
+    List<RequestOp> operations = differences(state.entries, desired);
     boolean isFlat = operations.size() <= OPERATIONS_MAX - VERSION_OPERATIONS;
     TxnRequest.Builder request =
         TxnRequest.newBuilder()
@@ -266,14 +268,15 @@ public final class Configuration {
                     .setTarget(Compare.CompareTarget.MOD)
                     .setResult(Compare.CompareResult.LESS)
                     .setModRevision(state.revision + 1));
-    // A deleted key has no revision to compare. Two conditions are taken by the range and version.
+    // The range comparison cannot detect a deleted key, so also require the keys to exist. Two of
+    // the allowed comparisons are reserved for the range and the version number.
     state.entries.keySet().stream()
         .limit((isFlat ? OPERATIONS_MAX : NESTED_OPERATIONS) - 2)
         .forEach(entry -> request.addCompare(Conditions.exists(key(entry))));
     TxnRequest built = request.build();
     requireSize("change", built.getSerializedSize(), REQUEST_BYTES_MAX);
     // If other programs have exceeded the limit, a change that does not add to it is accepted.
-    requireSize("entries", bytes(wanted), Math.max(BYTES_MAX, bytes(state.entries)));
+    requireSize("entries", bytes(desired), Math.max(BYTES_MAX, bytes(state.entries)));
     return built;
   }
 

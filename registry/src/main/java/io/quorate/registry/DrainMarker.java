@@ -4,8 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.core.tx.codec.Codec;
 
 /**
- * What an operator has ordered for an instance: JSON, in a key of its own that ends with {@value
- * #SUFFIX}. It has no lease, so it outlives the instance.
+ * An operator's override of an instance's status, stored as JSON under the instance's key plus {@value #SUFFIX}. It has no lease, so it survives restarts of the instance.
  */
 record DrainMarker(String status) {
   static final String SUFFIX = "/order";
@@ -20,11 +19,10 @@ record DrainMarker(String status) {
   }
 
   /**
-   * The status that the instance is to have.
-   *
-   * @throws IllegalArgumentException if there is no such status
+   * Returns the status that overrides the instance's own.
+   * @throws IllegalArgumentException if the stored status is unknown
    */
-  Instance.Status order() {
+  Instance.Status override() {
     return Instance.parseStatus(status);
   }
 }

@@ -34,7 +34,7 @@ public final class ElectionView implements AutoCloseable {
   ElectionView(EventLoop loop, Executor executor, Function<KeyMirror.Listener, KeyMirror> mirrors) {
     this.loop = loop;
     listeners = new Listeners<>(executor);
-    mirror = mirrors.apply(new Follower());
+    mirror = mirrors.apply(new ChangeListener());
   }
 
   void begin() {
@@ -56,7 +56,7 @@ public final class ElectionView implements AutoCloseable {
     return listeners.add(loop, listener, () -> isKnown ? leader : null);
   }
 
-  private final class Follower implements KeyMirror.Listener {
+  private final class ChangeListener implements KeyMirror.Listener {
     @Override
     public void changed(NavigableSet<ByteString> keys) {
       Optional<Leader> now =
@@ -67,13 +67,13 @@ public final class ElectionView implements AutoCloseable {
       leader = now;
       isKnown = true;
       if (!isSame) {
-        listeners.tell(now);
+        listeners.dispatch(now);
       }
     }
 
     @Override
     public void live(boolean isLive) {
-      // The last known leader is shown until there is another one.
+      // The view keeps the last known leader during an outage.
     }
   }
 

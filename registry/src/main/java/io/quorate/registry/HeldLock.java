@@ -24,21 +24,21 @@ import java.util.concurrent.CompletableFuture;
 public final class HeldLock implements AutoCloseable {
   private final Results results;
   private final EtcdClient client;
-  private final WaitQueue place;
+  private final WaitQueue contender;
   private final long token;
   private final Runnable leave;
   private volatile boolean isReleased;
 
-  HeldLock(Results results, EtcdClient client, WaitQueue place, long token, Runnable leave) {
+  HeldLock(Results results, EtcdClient client, WaitQueue contender, long token, Runnable leave) {
     this.results = results;
     this.client = client;
-    this.place = place;
+    this.contender = contender;
     this.token = token;
     this.leave = leave;
   }
 
-  WaitQueue place() {
-    return place;
+  WaitQueue contender() {
+    return contender;
   }
 
   /** Returns the fencing token, which is greater than that of all earlier holders. */
@@ -52,7 +52,7 @@ public final class HeldLock implements AutoCloseable {
    * {@link #lost} completes.
    */
   public boolean isHeld() {
-    return !isReleased && !place.lost().isDone() && !place.isEnding();
+    return !isReleased && !contender.lost().isDone() && !contender.isEnding();
   }
 
   /**
@@ -60,7 +60,7 @@ public final class HeldLock implements AutoCloseable {
    * Releasing the lock does not complete it.
    */
   public CompletableFuture<String> lost() {
-    return results.of(place.lost());
+    return results.of(contender.lost());
   }
 
   /**
@@ -98,14 +98,14 @@ public final class HeldLock implements AutoCloseable {
   private CompletableFuture<Long> commit(RequestOp operation) {
     TxnRequest request =
         TxnRequest.newBuilder()
-            .addCompare(Conditions.createdIn(place.key(), token))
+            .addCompare(Conditions.createdIn(contender.key(), token))
             .addSuccess(operation)
             .build();
-    CompletableFuture<TxnResponse> answer =
-        results.ask(() -> client.write(place.key(), KVGrpc.getTxnMethod(), request));
+    CompletableFuture<TxnResponse> response =
+        results.callOnLoop(() -> client.write(contender.key(), KVGrpc.getTxnMethod(), request));
     CompletableFuture<Long> committed = new CompletableFuture<>();
     var unused =
-        answer.whenComplete(
+        response.whenComplete(
             (done, failed) -> {
               if (failed != null) {
                 committed.completeExceptionally(failed);

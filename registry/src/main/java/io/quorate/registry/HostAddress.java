@@ -15,11 +15,10 @@ final class HostAddress {
   private HostAddress() {}
 
   /**
-   * The address that the system would send from to a member of etcd, else one of an interface that
-   * is up, IPv4 first.
+   * Returns the source address of the route to an etcd member. Falls back to the address of an active interface, preferring IPv4.
    */
   static String detect(List<URI> members) {
-    return Stream.concat(members.stream().flatMap(HostAddress::towards), ofInterfaces())
+    return Stream.concat(members.stream().flatMap(HostAddress::sourceAddress), ofInterfaces())
         .filter(each -> !each.isLoopbackAddress() && !each.isAnyLocalAddress())
         .filter(each -> !each.isLinkLocalAddress())
         .map(HostAddress::withoutZone)
@@ -37,7 +36,7 @@ final class HostAddress {
   }
 
   /** Connecting a datagram socket sends nothing; it only asks the system for the route. */
-  private static Stream<InetAddress> towards(URI url) {
+  private static Stream<InetAddress> sourceAddress(URI url) {
     MemberUrl member = MemberUrl.of(url);
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.connect(new InetSocketAddress(member.host(), member.port()));

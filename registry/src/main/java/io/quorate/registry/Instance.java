@@ -104,7 +104,9 @@ public record Instance(
     return ID.matcher(text).matches();
   }
 
-  /** Returns the status of a name in any case. */
+  /**
+   * Parses a status name, ignoring case.
+   */
   static Status parseStatus(String name) {
     try {
       return Status.valueOf(name.toUpperCase(Locale.ROOT));

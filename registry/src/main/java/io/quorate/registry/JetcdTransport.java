@@ -32,7 +32,9 @@ final class JetcdTransport implements EtcdAddress.Transport {
 
   private final @Nullable String authority;
 
-  /** The last one sees a call first. */
+  /**
+   * The interceptors of each channel. gRPC runs them in reverse order.
+   */
   private final List<ClientInterceptor> interceptors = new ArrayList<>();
 
   JetcdTransport(ClientBuilder builder, @Nullable String authority) {

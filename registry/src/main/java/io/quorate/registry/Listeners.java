@@ -11,8 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes states on to listeners, to each one at a time. A listener that is slower than the changes
- * gets only the latest; one that fails is called again for the next.
+ * Delivers state updates to listeners on an executor. Each listener is called serially, and updates are conflated: a slow listener gets only the latest state. A listener that throws stays registered.
  */
 final class Listeners<T> {
   private static final Logger log = LoggerFactory.getLogger(Listeners.class);
@@ -27,17 +26,17 @@ final class Listeners<T> {
   /**
    * Adds a listener.
    *
-   * @param loop on which {@link #tell} is called
-   * @param present what it is told first; null for nothing
-   * @return removes it
+   * @param loop the event loop on which {@link #dispatch} is called
+   * @param initial supplies the first state to deliver, or null if there is none yet
+   * @return a handle that removes the listener
    */
   AutoCloseable add(
-      Executor loop, Consumer<? super T> listener, Supplier<? extends @Nullable T> present) {
+      Executor loop, Consumer<? super T> listener, Supplier<? extends @Nullable T> initial) {
     Delivery delivery = new Delivery(listener);
     loop.execute(
         () -> {
           all.add(delivery);
-          T first = present.get();
+          T first = initial.get();
           if (first != null) {
             delivery.offer(first);
           }
@@ -45,7 +44,7 @@ final class Listeners<T> {
     return delivery;
   }
 
-  void tell(T state) {
+  void dispatch(T state) {
     all.forEach(each -> each.offer(state));
   }
 
@@ -56,8 +55,10 @@ final class Listeners<T> {
   private final class Delivery implements AutoCloseable {
     private final Consumer<? super T> listener;
 
-    /** What was not passed on yet. */
-    private final AtomicReference<@Nullable T> waiting = new AtomicReference<>();
+    /**
+     * The latest state whose delivery has not finished; null when idle.
+     */
+    private final AtomicReference<@Nullable T> pending = new AtomicReference<>();
 
     private volatile boolean isClosed;
 
@@ -66,14 +67,14 @@ final class Listeners<T> {
     }
 
     void offer(T state) {
-      // If something was waiting, its task is still to come, and takes this instead.
-      if (!isClosed && waiting.getAndSet(state) == null) {
-        executor.execute(this::pass);
+      // If a state was pending, a delivery task is already active and will pick this one up.
+      if (!isClosed && pending.getAndSet(state) == null) {
+        executor.execute(this::deliver);
       }
     }
 
-    private void pass() {
-      T state = waiting.get();
+    private void deliver() {
+      T state = pending.get();
       if (isClosed || state == null) {
         return;
       }
@@ -82,8 +83,8 @@ final class Listeners<T> {
       } catch (RuntimeException | Error failure) {
         log.error("registry.listener.failed", failure);
       }
-      if (!waiting.compareAndSet(state, null)) {
-        executor.execute(this::pass);
+      if (!pending.compareAndSet(state, null)) {
+        executor.execute(this::deliver);
       }
     }
 

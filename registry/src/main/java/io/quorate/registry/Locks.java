@@ -23,12 +23,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The locks and election candidacies of a registry. Any thread, unless a method says otherwise. */
+/**
+ * The locks and election candidacies of a registry. Thread-safe, except for the methods that must be called on the event loop.
+ */
 final class Locks {
   private static final Logger log = LoggerFactory.getLogger(Locks.class);
   private static final int NAME_CHARS_MAX = 200;
 
-  /** How often an attempt whose wait is over checks whether all members have failed. */
+  /**
+   * How often a timed-out attempt checks whether all etcd members have failed.
+   */
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final EventLoop loop;
@@ -39,11 +43,15 @@ final class Locks {
   private final RegistryMetrics metrics;
   private final Registry.RandomIds ids;
 
-  /** How long an attempt waits for etcd's verdict after its own wait is over. */
+  /**
+   * How long a timed-out attempt still waits to learn from etcd whether the lock is free.
+   */
   private final Duration grace;
 
-  /** Every place whose key may exist; used on the loop. */
-  private final List<WaitQueue> places = new ArrayList<>();
+  /**
+   * All contenders whose key may exist in etcd. Confined to the event loop.
+   */
+  private final List<WaitQueue> contenders = new ArrayList<>();
 
   private record Holder(Thread thread, HeldLock lock) {}
 
@@ -54,8 +62,7 @@ final class Locks {
 
   /**
    * Creates an instance without locks.
-   *
-   * @param timeout of a request to etcd
+   * @param timeout the timeout of one request to etcd
    */
   Locks(
       EventLoop loop,
@@ -127,7 +134,7 @@ final class Locks {
       HeldLock lock = result.get();
       Holder self = new Holder(Thread.currentThread(), lock);
       holders.put(prefix, self);
-      var unused = lock.place().left().thenRun(() -> holders.remove(prefix, self));
+      var unused = lock.contender().left().thenRun(() -> holders.remove(prefix, self));
       return Optional.of(lock);
     } catch (CancellationException heldByAnother) {
       return Optional.empty();
@@ -144,20 +151,26 @@ final class Locks {
     }
   }
 
-  /** Returns the keys of all places in queues. On the loop. */
+  /**
+   * Returns the keys of all contenders. Call on the event loop.
+   */
   Stream<ByteString> keys() {
-    return places.stream().map(WaitQueue::key);
+    return contenders.stream().map(WaitQueue::key);
   }
 
-  /** Reports a new lease: the keys of the previous one are gone. On the loop. */
+  /**
+   * Notifies all contenders that a new lease was granted. Call on the event loop.
+   */
   void leaseReplaced() {
-    List.copyOf(places).forEach(WaitQueue::leaseReplaced);
+    List.copyOf(contenders).forEach(WaitQueue::leaseReplaced);
   }
 
-  /** Releases all locks and leaves all queues. On the loop. */
+  /**
+   * Releases all locks and leaves all queues. Call on the event loop.
+   */
   void close() {
     isClosed = true;
-    List.copyOf(places).forEach(each -> each.leave(closed()));
+    List.copyOf(contenders).forEach(each -> each.leave(closed()));
   }
 
   private static IllegalStateException closed() {
@@ -168,17 +181,17 @@ final class Locks {
   private final class Attempt {
     final CompletableFuture<HeldLock> held = new CompletableFuture<>();
     private final ByteString prefix;
-    private final WaitQueue place;
+    private final WaitQueue contender;
     private Timers.Timer timer = () -> {};
 
     Attempt(ByteString prefix, ByteString value) {
       this.prefix = prefix;
       String name = Long.toHexString(ids.next());
-      place =
+      contender =
           new WaitQueue(
               loop, client, watches, lease, prefix, KeyMirror.afterPrefix(prefix), name, value);
-      metrics.entered(place);
-      var unused = place.owned().whenComplete(this::decided);
+      metrics.entered(contender);
+      var unused = contender.owned().whenComplete(this::decided);
       var unusedToo =
           held.whenComplete(
               (lock, failed) -> {
@@ -191,46 +204,48 @@ final class Locks {
     private void decided(@Nullable Long token, @Nullable Throwable failed) {
       timer.cancel();
       if (token != null) {
-        HeldLock lock = new HeldLock(results, client, place, token, this::leave);
-        results.tell(
+        HeldLock lock = new HeldLock(results, client, contender, token, this::leave);
+        results.dispatch(
             () -> {
               if (!held.complete(lock)) {
                 leave();
               }
             });
       } else if (failed instanceof CancellationException) {
-        // The key goes first: it would make the next try-lock of a free lock fail.
-        var unused = place.left().thenRun(() -> results.tell(() -> held.cancel(false)));
+        // Delete the key before reporting, or it could fail the caller's next try-lock.
+        var unused = contender.left().thenRun(() -> results.dispatch(() -> held.cancel(false)));
       } else {
-        results.tell(() -> held.completeExceptionally(requireNonNull(failed)));
+        results.dispatch(() -> held.completeExceptionally(requireNonNull(failed)));
       }
     }
 
-    /** Any thread. */
+    /**
+     * Leaves the queue. May be called from any thread.
+     */
     private void leave() {
-      loop.execute(() -> place.leave(new CancellationException()));
+      loop.execute(() -> contender.leave(new CancellationException()));
     }
 
     void start() {
       if (isClosed) {
-        place.leave(closed());
+        contender.leave(closed());
         return;
       }
-      places.add(place);
-      var unused = place.left().thenRun(() -> places.remove(place));
-      place.enter();
+      contenders.add(contender);
+      var unused = contender.left().thenRun(() -> contenders.remove(contender));
+      contender.enter();
     }
 
     void start(String name, Duration wait) {
       long startNanos = loop.nanos();
       // A lock that this process has just released must not count as held.
       CompletableFuture<?>[] releases =
-          places.stream()
-              .filter(each -> each.isOver() && each.key().startsWith(prefix))
+          contenders.stream()
+              .filter(each -> each.hasLeft() && each.key().startsWith(prefix))
               .map(WaitQueue::left)
               .toArray(CompletableFuture<?>[]::new);
       var unused = CompletableFuture.allOf(releases).thenRun(this::start);
-      if (place.owned().isDone()) {
+      if (contender.owned().isDone()) {
         return;
       }
       if (wait.isPositive()) {
@@ -240,29 +255,31 @@ final class Locks {
       }
     }
 
-    /** The wait is over: the attempt ends as soon as it is known whether the lock is free. */
+    /**
+     * Handles the timeout: the attempt ends as soon as it is known whether the lock is free.
+     */
     private void expire(String name, long startNanos) {
-      place.leaveWhenBlocked();
-      awaitVerdict(name, startNanos, loop.nanos());
+      contender.leaveWhenBlocked();
+      awaitOutcome(name, startNanos, loop.nanos());
     }
 
-    private void awaitVerdict(String name, long startNanos, long expiredNanos) {
-      if (place.owned().isDone()) {
+    private void awaitOutcome(String name, long startNanos, long expiredNanos) {
+      if (contender.owned().isDone()) {
         return;
       }
-      if (place.isDenied()) {
-        place.leave(
+      if (contender.isDenied()) {
+        contender.leave(
             new RegistryUnavailableException(
                 "lock: '%s' was not acquired: PERMISSION_DENIED (expected: a user who may read and write %s)"
                     .formatted(name, prefix.toStringUtf8())));
       } else if (client.haveAllFailedSince(startNanos)
           || Duration.ofNanos(loop.nanos() - expiredNanos).compareTo(grace) >= 0) {
-        place.leave(
+        contender.leave(
             new RegistryUnavailableException(
                 "lock: '%s' was not acquired, because etcd is unavailable (%s)"
                     .formatted(name, client.failures().orElse("no response"))));
       } else {
-        timer = loop.after(POLL, () -> awaitVerdict(name, startNanos, expiredNanos));
+        timer = loop.after(POLL, () -> awaitOutcome(name, startNanos, expiredNanos));
       }
     }
   }

@@ -8,24 +8,29 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Decides which instances a view shows when keys disappear. An instance that shuts down gracefully
- * is {@code DRAINING} first. If more than half of the instances disappear without that, within a
- * short time, their registrations were more likely lost than the instances, so they are held: shown
- * for a while longer, with a mark in their metadata.
+ * Protects a view against a mass loss of registrations, like Eureka's self-preservation mode.
+ * 
+ * <p>An instance that shuts down gracefully becomes {@code DRAINING} first. If more than half of the instances disappear within a short window without draining, it is more likely that their leases expired than that they all crashed. They are then <em>held</em>: they stay in the view for a limited time, with a marker in their metadata.
  */
 final class LossGuard {
-  /** Losses within this time count together. */
-  private static final Duration TOGETHER = Duration.ofSeconds(10);
+  /**
+   * The window within which losses are counted together.
+   */
+  private static final Duration LOSS_WINDOW = Duration.ofSeconds(10);
 
   private record Lost(Instance instance, long nanos) {}
 
   private final Duration hold;
   private SortedMap<String, Instance> present = new TreeMap<>();
 
-  /** What has vanished lately, the earliest first. */
+  /**
+   * The instances that recently disappeared without draining, oldest loss first.
+   */
   private final Map<String, Lost> lost = new LinkedHashMap<>();
 
-  /** Whether the lost ones are shown, and since when. */
+  /**
+   * Whether the lost instances are being held, which began at {@code holdingNanos}.
+   */
   private boolean isHolding;
 
   private long holdingNanos;
@@ -34,33 +39,37 @@ final class LossGuard {
     this.hold = hold;
   }
 
-  /** Takes over the map of the instances that are registered now, by id. */
+  /**
+   * Replaces the registered instances, keyed by id. Takes ownership of the map.
+   */
   void update(SortedMap<String, Instance> now, long nanos) {
     present.forEach(
         (id, before) -> {
           if (!now.containsKey(id) && before.status() != Instance.Status.DRAINING) {
-            lost.remove(id); // The latest loss counts, and goes to the end.
+            lost.remove(id); // Reinsert it, to keep the map in order of loss.
             lost.put(id, new Lost(before.metadata(ServiceSnapshot.HELD, "true"), nanos));
           }
         });
     now.keySet().forEach(lost::remove);
     present = now;
-    pass(nanos);
+    expire(nanos);
     if (!isHolding && lost.size() > present.size() && hold.isPositive()) {
       isHolding = true;
       holdingNanos = nanos;
     }
   }
 
-  /** Time has passed; returns whether what is shown has changed. */
-  boolean pass(long nanos) {
+  /**
+   * Expires old losses and a hold that is no longer due. Returns whether a hold has ended.
+   */
+  boolean expire(long nanos) {
     if (isHolding && (lost.size() <= present.size() || nanos - holdingNanos >= hold.toNanos())) {
       isHolding = false;
       lost.clear();
       return true;
     }
     if (!isHolding) {
-      lost.values().removeIf(each -> nanos - each.nanos >= TOGETHER.toNanos());
+      lost.values().removeIf(each -> nanos - each.nanos >= LOSS_WINDOW.toNanos());
     }
     return false;
   }
@@ -70,18 +79,22 @@ final class LossGuard {
     return present;
   }
 
-  /** How many instances are shown although they are not registered. */
+  /**
+   * Returns the number of held instances.
+   */
   int held() {
     return isHolding ? lost.size() : 0;
   }
 
-  /** All that are shown, by id. */
-  List<Instance> shown() {
+  /**
+   * Returns the registered and the held instances, sorted by id.
+   */
+  List<Instance> visible() {
     if (!isHolding) {
       return List.copyOf(present.values());
     }
-    Map<String, Instance> shown = new TreeMap<>(present);
-    lost.forEach((id, each) -> shown.put(id, each.instance));
-    return List.copyOf(shown.values());
+    Map<String, Instance> visible = new TreeMap<>(present);
+    lost.forEach((id, each) -> visible.put(id, each.instance));
+    return List.copyOf(visible.values());
   }
 }

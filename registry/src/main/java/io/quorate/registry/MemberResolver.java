@@ -63,7 +63,9 @@ final class MemberResolver extends NameResolver {
       return true;
     }
 
-    /** The lowest, so that it never resolves targets without a scheme. */
+    /**
+     * Returns the lowest priority, so that it never resolves targets without a scheme.
+     */
     @Override
     protected int priority() {
       return 0;

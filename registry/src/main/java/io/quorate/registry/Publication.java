@@ -39,17 +39,18 @@ import org.slf4j.LoggerFactory;
  */
 final class Publication {
   private static final Logger log = LoggerFactory.getLogger(Publication.class);
-  private static final Retry PAUSES =
+  private static final Retry BACKOFF =
       new Retry(Duration.ofMillis(100), Duration.ofSeconds(5), Integer.MAX_VALUE, 1);
 
-  /** A key that was deleted is written again within this time. */
-  private static final Duration REPAIR = Duration.ofMillis(500);
+  /**
+   * The maximum jitter before a deleted key is written again.
+   */
+  private static final Duration REPAIR_JITTER = Duration.ofMillis(500);
 
   /**
-   * Our key is watched from then on: what happens before is told then. Many instances that start
-   * together are to be found first.
+   * The delay before our own key is watched, which gives priority to the writes when many instances start together. No event is missed, because the watch starts right after our write's revision.
    */
-  private static final Duration SETTLED = Duration.ofMillis(200);
+  private static final Duration WATCH_DELAY = Duration.ofMillis(200);
 
   private final EventLoop loop;
   private final EtcdClient client;
@@ -61,26 +62,36 @@ final class Publication {
   private final Consumer<RegistrationEvent> events;
   private Instance instance;
 
-  /** The revision of our key; 0 if it is not there. */
+  /**
+   * The mod revision that the next write expects the key to have; 0 if it should not exist.
+   */
   private long written;
 
   /** The revision in which we deleted the key; 0 if we have written it since. */
   private long withdrawn;
 
-  /** The lease of the last write; no key has the initial value. */
-  private long writtenUnder = -1;
+  /**
+   * The lease of the last write. Initially -1, which matches no key.
+   */
+  private long writtenLease = -1;
 
   private long epoch = 1;
 
-  /** Whether others have seen the instance before. */
+  /**
+   * Whether the instance has ever been published.
+   */
   private boolean wasPublished;
 
   private volatile boolean isPublished;
 
-  /** Whether a later registration has the key. */
+  /**
+   * Whether a later registration with the same id has taken over the key.
+   */
   private boolean isReplaced;
 
-  /** The present write; done while there is none. */
+  /**
+   * The write in flight, or a completed future if there is none.
+   */
   private CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
 
   /** The value of the last write; empty if that was a deletion. */
@@ -93,8 +104,10 @@ final class Publication {
   private Timers.Timer next = () -> {};
   private Watches.@Nullable Watcher watcher;
 
-  /** Whether the key will be watched soon. */
-  private boolean isSettling;
+  /**
+   * Whether the start of the watch is scheduled.
+   */
+  private boolean isWatchScheduled;
 
   private boolean isClosed;
 
@@ -118,7 +131,9 @@ final class Publication {
     this.events = events;
   }
 
-  /** Writes what is not there yet; also after a new lease was granted. */
+  /**
+   * Writes the current state of the instance, once there is a lease and no write is in flight.
+   */
   void publish() {
     if (isClosed || isReplaced) {
       return;
@@ -126,13 +141,15 @@ final class Publication {
     if (!writing.isDone()) {
       isChanged = true;
     } else if (lease.id() == 0) {
-      lease.begin(); // It calls back.
+      lease.begin(); // The grant calls publish again.
     } else {
       write(lease.id());
     }
   }
 
-  /** Writes the key if it is not there. */
+  /**
+   * Publishes the instance again if its registration was lost.
+   */
   void restore() {
     if (!isPublished) {
       publish();
@@ -152,7 +169,9 @@ final class Publication {
     return instance;
   }
 
-  /** Whether others can see it; any thread. */
+  /**
+   * Returns whether the instance is currently registered. Thread-safe.
+   */
   boolean isPublished() {
     return isPublished;
   }
@@ -161,7 +180,7 @@ final class Publication {
     next.cancel();
     isChanged = false;
     value = layout.write(instance, owner, epoch);
-    writtenUnder = under;
+    writtenLease = under;
     TxnRequest.Builder request =
         TxnRequest.newBuilder().addCompare(Conditions.writtenIn(key, written));
     if (value.isEmpty()) {
@@ -172,10 +191,10 @@ final class Publication {
           .setRequestPut(PutRequest.newBuilder().setKey(key).setLease(under).setValue(value));
     }
     request.addFailureBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key));
-    CompletableFuture<TxnResponse> answer = client.call(KVGrpc.getTxnMethod(), request.build());
-    writing = answer;
+    CompletableFuture<TxnResponse> response = client.call(KVGrpc.getTxnMethod(), request.build());
+    writing = response;
     var unused =
-        answer.whenComplete(
+        response.whenComplete(
             (done, failed) -> {
               if (isClosed) {
                 return;
@@ -185,7 +204,7 @@ final class Publication {
               } else if (done.getSucceeded()) {
                 published(done.getHeader().getRevision());
               } else {
-                refused(done);
+                onConflict(done);
               }
             });
   }
@@ -195,7 +214,7 @@ final class Publication {
     if (status.getCode() == Status.Code.NOT_FOUND) {
       unpublished("the lease has ended");
       written = 0;
-      lease.ended(under); // Publishes again under the next one, if that is not there already.
+      lease.ended(under); // Requests a new lease, unless it was replaced already.
     } else if (failures == 0) {
       log.warn(
           "registry.publish.failed key={} why={} {}",
@@ -211,7 +230,7 @@ final class Publication {
       var unused = client.call(KVGrpc.getDeleteRangeMethod(), deletion().getRequestDeleteRange());
     }
     failures++;
-    next = loop.again(PAUSES, failures, this::publish);
+    next = loop.again(BACKOFF, failures, this::publish);
   }
 
   private void published(long revision) {
@@ -223,13 +242,13 @@ final class Publication {
       wasPublished = true;
       events.accept(new RegistrationEvent.Published(revision));
     }
-    if (watcher == null && !isSettling) {
-      isSettling = true;
+    if (watcher == null && !isWatchScheduled) {
+      isWatchScheduled = true;
       var unused =
           loop.after(
-              SETTLED,
+              WATCH_DELAY,
               () -> {
-                isSettling = false;
+                isWatchScheduled = false;
                 if (!isClosed && watcher == null) {
                   watch(revision + 1);
                 }
@@ -241,13 +260,14 @@ final class Publication {
   }
 
   /**
-   * The key is not as it was: it is gone, or our own write was not answered, or it has another
-   * owner.
+   * Handles a failed compare-and-swap. Either the key was deleted, or an earlier write of ours succeeded but its response was lost, or another registration owns the key.
+   * 
+   * <p>A registration takes over another's key only before its first publication, and yields afterwards. Two live processes with the same id would otherwise overwrite each other forever.
    */
-  private void refused(TxnResponse answer) {
-    List<KeyValue> found = answer.getResponses(0).getResponseRange().getKvsList();
+  private void onConflict(TxnResponse response) {
+    List<KeyValue> found = response.getResponses(0).getResponseRange().getKvsList();
     if (found.isEmpty()) {
-      deleted(); // The watcher may report that later.
+      deleted(); // The watch event may not have arrived yet.
       publish();
       return;
     }
@@ -259,9 +279,9 @@ final class Publication {
       publish();
     } else if (wasPublished) {
       replaced(present);
-      watch(answer.getHeader().getRevision() + 1);
+      watch(response.getHeader().getRevision() + 1);
     } else {
-      // That of the process before, whose lease has not ended yet.
+      // Take over the key, typically from a previous process whose lease has not expired yet.
       written = present.getModRevision();
       StoredInstance other = read(present);
       epoch = other == null ? 1 : other.epochOrZero() + 1;
@@ -271,7 +291,7 @@ final class Publication {
 
   private boolean isOwn(KeyValue present) {
     if (!layout.isQuorate()) {
-      return present.getLease() == writtenUnder;
+      return present.getLease() == writtenLease;
     }
     StoredInstance stored = read(present);
     return stored != null && owner.equals(stored.owner());
@@ -333,12 +353,12 @@ final class Publication {
         deleted();
         if (!lease.isOverdue()) {
           next.cancel();
-          next = loop.after(loop.jitter(REPAIR), Publication.this::publish);
+          next = loop.after(loop.jitter(REPAIR_JITTER), Publication.this::publish);
         }
         return;
       }
       if (isOwn(now)) {
-        written = now.getModRevision(); // Its answer is on the way.
+        written = now.getModRevision(); // Our own write, seen before its response.
       } else if (!isReplaced) {
         written = 0;
         replaced(now);
@@ -347,10 +367,12 @@ final class Publication {
 
     @Override
     public void connected(boolean isConnected) {
-      // The lease tells whether the key is still there.
+      // Nothing to do: the lease keeper detects an expiry during an outage.
     }
 
-    /** Reads instead of writing, which would send an event to every view of the service. */
+    /**
+     * Verifies the key after a reconnection. A blind rewrite would send an event to every view.
+     */
     @Override
     public void resumed() {
       var unused =
@@ -373,13 +395,12 @@ final class Publication {
     public void lost(String why) {
       watcher = null;
       isReplaced = false;
-      publish(); // The comparison finds out what has happened.
+      publish(); // The conditional write detects any change that the watch missed.
     }
   }
 
   /**
-   * Deletes the key, if it is still ours. Others are told before that the instance ends: one that
-   * vanishes without a word may only have lost its registration.
+   * Deletes the key, if we still own it. The instance is first marked as {@code DRAINING}, so that the {@link LossGuard} of a view does not mistake the deletion for a lost registration.
    */
   CompletableFuture<Void> close() {
     if (isClosed) {
@@ -396,13 +417,13 @@ final class Publication {
             done ->
                 instance.status() == Instance.Status.DRAINING || !layout.isQuorate()
                     ? CompletableFuture.completedFuture(null)
-                    : sayGoodbye())
+                    : markDraining())
         .thenCompose(done -> delete());
   }
 
-  private CompletableFuture<Void> sayGoodbye() {
+  private CompletableFuture<Void> markDraining() {
     Instance leaving = instance.status(Instance.Status.DRAINING);
-    return ifOurs(
+    return applyIfOwner(
             RequestOp.newBuilder()
                 .setRequestPut(
                     PutRequest.newBuilder()
@@ -410,7 +431,7 @@ final class Publication {
                         .setValue(StoredInstance.of(leaving, owner, epoch).write())
                         .setIgnoreLease(true))
                 .build())
-        .thenAccept(isAnswered -> {});
+        .thenAccept(hasResponse -> {});
   }
 
   private RequestOp deletion() {
@@ -419,16 +440,18 @@ final class Publication {
         .build();
   }
 
-  /** Without an answer this goes on while the lease lives, and with it the key. */
+  /**
+   * Deletes the key, and retries in the background while a lease could keep it alive.
+   */
   private CompletableFuture<Void> delete() {
-    return ifOurs(deletion())
+    return applyIfOwner(deletion())
         .thenAccept(
-            isAnswered -> {
-              if (!isAnswered && lease.id() != 0) {
+            hasResponse -> {
+              if (!hasResponse && lease.id() != 0) {
                 failures++;
                 next =
                     loop.again(
-                        PAUSES,
+                        BACKOFF,
                         failures,
                         () -> {
                           var unused = delete();
@@ -438,21 +461,23 @@ final class Publication {
   }
 
   /**
-   * Changes the key if it has our name. The member that was called may have died: then the next one
-   * is asked.
-   *
-   * @return whether etcd has answered
+   * Applies an operation if we own the key. Retries once, in case the etcd member has failed.
+   * @return whether etcd responded
    */
-  private CompletableFuture<Boolean> ifOurs(RequestOp operation) {
+  private CompletableFuture<Boolean> applyIfOwner(RequestOp operation) {
     Compare isLatest =
-        layout.isQuorate() ? Conditions.has(key, value) : Conditions.under(key, writtenUnder);
-    return ifOurs(operation, isLatest)
-        .exceptionallyCompose(failed -> ifOurs(operation, isLatest))
+        layout.isQuorate() ? Conditions.has(key, value) : Conditions.under(key, writtenLease);
+    return applyIfOwner(operation, isLatest)
+        .exceptionallyCompose(failed -> applyIfOwner(operation, isLatest))
         .exceptionally(failed -> false);
   }
 
-  /** Nobody knows what became of writes without an answer: the owner's name counts. */
-  private CompletableFuture<Boolean> ifOurs(RequestOp operation, Compare condition) {
+  /**
+   * Applies an operation under a condition that proves our ownership, so that the key of a successor is never changed.
+   * 
+   * <p>A write without a response may or may not have been applied, so the key can be ours although the condition fails. In that case the stored owner decides, and the operation is retried conditionally on the revision that was just read.
+   */
+  private CompletableFuture<Boolean> applyIfOwner(RequestOp operation, Compare condition) {
     TxnRequest request =
         TxnRequest.newBuilder()
             .addCompare(condition)
@@ -460,15 +485,15 @@ final class Publication {
             .addFailure(
                 RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
             .build();
-    CompletableFuture<TxnResponse> asked = client.call(KVGrpc.getTxnMethod(), request);
-    return asked.thenCompose(
-        answer -> {
+    CompletableFuture<TxnResponse> pending = client.call(KVGrpc.getTxnMethod(), request);
+    return pending.thenCompose(
+        response -> {
           List<KeyValue> found =
-              answer.getSucceeded()
+              response.getSucceeded()
                   ? List.of()
-                  : answer.getResponses(0).getResponseRange().getKvsList();
+                  : response.getResponses(0).getResponseRange().getKvsList();
           return !found.isEmpty() && isOwn(found.getFirst())
-              ? ifOurs(operation, Conditions.writtenIn(key, found.getFirst().getModRevision()))
+              ? applyIfOwner(operation, Conditions.writtenIn(key, found.getFirst().getModRevision()))
               : CompletableFuture.completedFuture(true);
         });
   }

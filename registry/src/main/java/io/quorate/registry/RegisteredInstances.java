@@ -19,11 +19,15 @@ final class RegisteredInstances {
   private final String service;
   private final int prefixBytes;
 
-  /** By the part of the key after the service's prefix. */
+  /**
+   * The instances, keyed by the part of the etcd key after the service's prefix.
+   */
   private final SortedMap<String, Instance> registered = new TreeMap<>();
 
-  /** The statuses that operators have imposed, by id. */
-  private final Map<String, Instance.Status> imposed = new HashMap<>();
+  /**
+   * The status overrides from {@link DrainMarker}s, by instance id.
+   */
+  private final Map<String, Instance.Status> overrides = new HashMap<>();
 
   RegisteredInstances(ServiceLayout layout, String service) {
     this.layout = layout;
@@ -53,9 +57,9 @@ final class RegisteredInstances {
     String name = layout.isQuorate() ? suffix.split("/", 2)[0] : suffix;
     boolean isMarker = layout.isQuorate() && suffix.endsWith(DrainMarker.SUFFIX);
     if (stored == null) {
-      (isMarker ? imposed : registered).remove(name);
+      (isMarker ? overrides : registered).remove(name);
     } else if (isMarker) {
-      imposed.put(name, DrainMarker.read(stored.getValue()).order());
+      overrides.put(name, DrainMarker.read(stored.getValue()).override());
     } else {
       registered.put(name, layout.read(service, name, stored.getValue()));
     }
@@ -69,7 +73,7 @@ final class RegisteredInstances {
       return instances;
     }
     SortedMap<String, Instance> instances = new TreeMap<>(registered);
-    imposed.forEach(
+    overrides.forEach(
         (id, status) -> instances.computeIfPresent(id, (same, it) -> it.status(status)));
     return instances;
   }

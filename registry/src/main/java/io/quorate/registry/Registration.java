@@ -34,7 +34,7 @@ public final class Registration implements AutoCloseable {
   private Optional<HealthCheck> health = Optional.empty();
 
   /** The instance as clients should see it. */
-  private final AtomicReference<Instance> wanted;
+  private final AtomicReference<Instance> desired;
 
   private final Consumer<Registration> closed;
 
@@ -49,16 +49,16 @@ public final class Registration implements AutoCloseable {
       Executor executor,
       Publisher publisher,
       Consumer<Registration> closed) {
-    wanted = new AtomicReference<>(instance);
+    desired = new AtomicReference<>(instance);
     this.loop = loop;
     this.results = new Results(loop, executor);
     this.executor = executor;
     this.closed = closed;
-    publication = publisher.publish(this::tell);
+    publication = publisher.publish(this::dispatch);
   }
 
-  private void tell(RegistrationEvent event) {
-    listeners.forEach(each -> each.tell(event));
+  private void dispatch(RegistrationEvent event) {
+    listeners.forEach(each -> each.dispatch(event));
     // Completed last, so that a listener added by a dependent action gets only later events.
     if (event instanceof RegistrationEvent.Published first) {
       published.complete(first.revision());
@@ -83,22 +83,22 @@ public final class Registration implements AutoCloseable {
   }
 
   private final class Listener {
-    private final Consumer<? super RegistrationEvent> code;
+    private final Consumer<? super RegistrationEvent> callback;
 
     /** Completes when the listener has handled the latest event. */
     private CompletableFuture<Void> calls = CompletableFuture.completedFuture(null);
 
-    Listener(Consumer<? super RegistrationEvent> code) {
-      this.code = code;
+    Listener(Consumer<? super RegistrationEvent> callback) {
+      this.callback = callback;
     }
 
     /** Called on the event loop. */
-    void tell(RegistrationEvent event) {
+    void dispatch(RegistrationEvent event) {
       calls =
           calls.thenRunAsync(
               () -> {
                 try {
-                  code.accept(event);
+                  callback.accept(event);
                 } catch (RuntimeException | Error failure) {
                   log.error("registry.listener.failed", failure);
                 }
@@ -113,7 +113,7 @@ public final class Registration implements AutoCloseable {
    * @param change must not change service or id; may be called again after a concurrent update
    */
   public void update(UnaryOperator<Instance> change) {
-    wanted.updateAndGet(
+    desired.updateAndGet(
         before -> {
           Instance after = change.apply(before);
           if (!after.service().equals(before.service()) || !after.id().equals(before.id())) {
@@ -125,7 +125,7 @@ public final class Registration implements AutoCloseable {
         });
     loop.execute(
         () -> {
-          Instance latest = wanted.get();
+          Instance latest = desired.get();
           if (!latest.equals(publication.instance())) {
             publication.change(latest);
           }
@@ -152,7 +152,7 @@ public final class Registration implements AutoCloseable {
    * @param check returns whether the instance is healthy; an exception counts as a failure
    */
   public void checkHealth(Duration every, Duration timeout, BooleanSupplier check) {
-    Instance instance = wanted.get();
+    Instance instance = desired.get();
     HealthCheck next =
         new HealthCheck(
             loop,

@@ -73,23 +73,24 @@ public final class Registry implements AutoCloseable {
   private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
 
   /**
-   * What a registry runs on.
-   *
+   * The sources of time, threads and randomness, which a simulation replaces.
    * @param executor calls listeners
-   * @param ids random positive numbers
+   * @param ids supplies ids for leases, owners and lock keys
    */
-  record Surroundings(
+  record Environment(
       Timers timers, Ticker ticker, InstantSource clock, Executor executor, RandomIds ids) {}
 
-  /** Random positive numbers. */
+  /**
+   * A source of random positive ids.
+   */
   interface RandomIds {
     long next();
   }
 
   private final RegistryConfig config;
   private final List<URI> members;
-  private final Surroundings runtime;
-  private final Runnable afterwards;
+  private final Environment runtime;
+  private final Runnable cleanup;
   private final EventLoop loop;
   private final EtcdClient client;
   private final Results results;
@@ -110,12 +111,12 @@ public final class Registry implements AutoCloseable {
       List<URI> members,
       List<Channel> channels,
       EtcdClient.@Nullable User user,
-      Surroundings runtime,
-      Runnable afterwards) {
+      Environment runtime,
+      Runnable cleanup) {
     this.config = config;
     this.members = members;
     this.runtime = runtime;
-    this.afterwards = afterwards;
+    this.cleanup = cleanup;
     layout = ServiceLayout.quorate(config.namespace() + FORMAT + "services");
     registrations = new CopyOnWriteArrayList<>();
     configurations = ConcurrentHashMap.newKeySet();
@@ -142,7 +143,7 @@ public final class Registry implements AutoCloseable {
     config = shared.config;
     members = shared.members;
     runtime = shared.runtime;
-    afterwards = shared.afterwards;
+    cleanup = shared.cleanup;
     loop = shared.loop;
     client = shared.client;
     results = shared.results;
@@ -206,7 +207,7 @@ public final class Registry implements AutoCloseable {
         etcd.members(),
         own.isEmpty() ? etcd.channels() : List.copyOf(own),
         etcd.user().isEmpty() ? null : new EtcdClient.User(etcd.user(), etcd.password()),
-        new Surroundings(
+        new Environment(
             timers,
             Ticker.system(),
             InstantSource.system(),
@@ -262,7 +263,7 @@ public final class Registry implements AutoCloseable {
             .setKeysOnly(true)
             .build();
     return results
-        .ask(() -> client.call(KVGrpc.getRangeMethod(), request))
+        .callOnLoop(() -> client.call(KVGrpc.getRangeMethod(), request))
         .thenApply(
             found -> {
               SortedSet<String> names = new TreeSet<>();
@@ -283,17 +284,17 @@ public final class Registry implements AutoCloseable {
    *     layout}
    */
   public CompletableFuture<Void> drain(String service, String id) {
-    ByteString order = order(service, id);
-    ByteString instance = order.substring(0, order.size() - DrainMarker.SUFFIX.length());
+    ByteString drainKey = drainKey(service, id);
+    ByteString instance = drainKey.substring(0, drainKey.size() - DrainMarker.SUFFIX.length());
     TxnRequest.Builder request = TxnRequest.newBuilder().addCompare(Conditions.exists(instance));
     request
         .addSuccessBuilder()
         .setRequestPut(
             PutRequest.newBuilder()
-                .setKey(order)
+                .setKey(drainKey)
                 .setValue(new DrainMarker(Instance.Status.DRAINING.name()).write()));
     return results
-        .ask(() -> client.write(order, KVGrpc.getTxnMethod(), request.build()))
+        .callOnLoop(() -> client.write(drainKey, KVGrpc.getTxnMethod(), request.build()))
         .thenAccept(
             done -> {
               if (!done.getSucceeded()) {
@@ -306,13 +307,13 @@ public final class Registry implements AutoCloseable {
 
   /** Reverts {@link #drain}. */
   public CompletableFuture<Void> undrain(String service, String id) {
-    DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(order(service, id)).build();
+    DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(drainKey(service, id)).build();
     return results
-        .ask(() -> client.write(request.getKey(), KVGrpc.getDeleteRangeMethod(), request))
+        .callOnLoop(() -> client.write(request.getKey(), KVGrpc.getDeleteRangeMethod(), request))
         .thenAccept(done -> {});
   }
 
-  private ByteString order(String service, String id) {
+  private ByteString drainKey(String service, String id) {
     requireOpen();
     if (!layout.isQuorate()) {
       // Clients in other languages would take the marker's value for an address.
@@ -358,7 +359,7 @@ public final class Registry implements AutoCloseable {
                     owner,
                     instance,
                     event -> {
-                      metrics.happened(event);
+                      metrics.recordEvent(event);
                       events.accept(event);
                     }),
             registrations::remove);
@@ -486,7 +487,9 @@ public final class Registry implements AutoCloseable {
     return metrics.traced("lock", name, () -> locks.acquire(prefix, ByteString.EMPTY));
   }
 
-  /** {@link #lock(String, Duration)} without blocking; cancelled where that returns empty. */
+  /**
+   * Like {@link #lock(String, Duration)}, but asynchronous. The future is cancelled on a timeout.
+   */
   CompletableFuture<HeldLock> lockWithin(String name, Duration atMost) {
     return locks.acquire(name, lockPrefix(name), atMost);
   }
@@ -520,10 +523,10 @@ public final class Registry implements AutoCloseable {
                         configurations.forEach(ConfigView::close);
                         metrics.close();
                         loop.close();
-                        var unusedToo = saved.whenComplete((all, not) -> closed.complete(null));
+                        var unusedToo = saved.whenComplete((all, saveFailure) -> closed.complete(null));
                       });
         });
     var unused =
-        closed.completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS).thenRun(afterwards).join();
+        closed.completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS).thenRun(cleanup).join();
   }
 }

@@ -3,7 +3,9 @@ package io.quorate.registry;
 import io.opentelemetry.api.common.AttributeKey;
 import io.quorate.core.telemetry.ScopeVersion;
 
-/** What metrics and spans say besides their names. */
+/**
+ * The OpenTelemetry attribute keys of the registry's metrics and spans.
+ */
 final class RegistryAttributes {
   static final AttributeKey<String> METHOD = AttributeKey.stringKey("rpc.method");
   static final AttributeKey<String> ERROR = AttributeKey.stringKey("error.type");

@@ -28,7 +28,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
-/** The metrics and spans of a registry. Any thread. */
+/**
+ * The metrics and spans of a registry. Thread-safe.
+ */
 final class RegistryMetrics implements Reports, AutoCloseable {
   private static final String SCOPE = "io.quorate.registry";
 
@@ -47,9 +49,8 @@ final class RegistryMetrics implements Reports, AutoCloseable {
   private final List<SharedView> views = new CopyOnWriteArrayList<>();
 
   /**
-   * Metrics that are reported until they are closed.
-   *
-   * @param registered those of the process; may change while it is read
+   * Registers the instruments. Gauges are reported until {@link #close}.
+   * @param registered a live, thread-safe collection of this process's registrations
    */
   RegistryMetrics(OpenTelemetry telemetry, Ticker ticker, Collection<Registration> registered) {
     this.ticker = ticker;
@@ -128,17 +129,19 @@ final class RegistryMetrics implements Reports, AutoCloseable {
     views.remove(view);
   }
 
-  void happened(RegistrationEvent event) {
+  void recordEvent(RegistrationEvent event) {
     if (!(event instanceof RegistrationEvent.Published)) {
       registrationLosses.add(1);
     }
   }
 
-  /** Measures how long a lock is waited for, and whether it is lost. */
-  void entered(WaitQueue place) {
+  /**
+   * Records a contender's wait time, and counts the loss of its lock.
+   */
+  void entered(WaitQueue contender) {
     long since = ticker.nanos();
-    var unused = place.owned().thenRun(() -> lockWait.record((ticker.nanos() - since) / 1e9));
-    unused = place.lost().thenRun(() -> lockLosses.add(1));
+    var unused = contender.owned().thenRun(() -> lockWait.record((ticker.nanos() - since) / 1e9));
+    unused = contender.lost().thenRun(() -> lockLosses.add(1));
   }
 
   @Override
@@ -156,7 +159,9 @@ final class RegistryMetrics implements Reports, AutoCloseable {
     divergences.add(1);
   }
 
-  /** Makes a span of an operation, if the caller has one. */
+  /**
+   * Runs an operation, and traces it in a child span if the caller has an active span.
+   */
   <T> CompletableFuture<T> traced(
       String operation, String name, Supplier<CompletableFuture<T>> begin) {
     if (!Span.current().getSpanContext().isValid()) {

@@ -7,39 +7,41 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
- * Results for users. What they do with one runs on threads of their own: it may take long, or wait
- * for another result, which the event loop has to bring.
+ * Moves futures between the event loop and the application. Futures that are returned to the application complete on a separate executor, because a callback on the event loop could stall it, or deadlock by waiting for another result.
  */
 final class Results {
   private final EventLoop loop;
   private final Executor executor;
 
   /**
-   * Results of an event loop.
-   *
-   * @param executor runs what users do with them
+   * Creates an instance for an event loop.
+   * @param executor runs the application's callbacks
    */
   Results(EventLoop loop, Executor executor) {
     this.loop = loop;
     this.executor = executor;
   }
 
-  /** The result of a call that is made on the loop. */
-  <T> CompletableFuture<T> ask(Supplier<CompletableFuture<T>> call) {
+  /**
+   * Starts a call on the event loop, and returns its result as a future for the application.
+   */
+  <T> CompletableFuture<T> callOnLoop(Supplier<CompletableFuture<T>> call) {
     CompletableFuture<Void> begun = CompletableFuture.runAsync(() -> {}, loop);
-    return of(begun.thenCompose(here -> call.get()));
+    return of(begun.thenCompose(ignored -> call.get()));
   }
 
-  /** A result that the loop has, or will have. */
-  <T> CompletableFuture<T> of(CompletableFuture<T> own) {
-    if (own.isDone()) {
-      return own.copy(); // What follows runs on the thread that asks.
+  /**
+   * Returns a future for the application that mirrors an internal future.
+   */
+  <T> CompletableFuture<T> of(CompletableFuture<T> source) {
+    if (source.isDone()) {
+      return source.copy(); // Callbacks will run on the caller's thread.
     }
     CompletableFuture<T> result = new CompletableFuture<>();
     var unused =
-        own.whenComplete(
+        source.whenComplete(
             (value, failure) ->
-                tell(
+                dispatch(
                     () -> {
                       if (failure == null) {
                         result.complete(value);
@@ -50,13 +52,17 @@ final class Results {
     return result;
   }
 
-  /** What a user's code makes of a result on the way; what follows is on the loop again. */
+  /**
+   * Runs application code on the executor, and passes its result back to the event loop.
+   */
   <T> CompletableFuture<T> from(Supplier<T> code) {
-    return CompletableFuture.supplyAsync(code, executor).thenApplyAsync(made -> made, loop);
+    return CompletableFuture.supplyAsync(code, executor).thenApplyAsync(value -> value, loop);
   }
 
-  /** Completes a result. */
-  void tell(Runnable completion) {
+  /**
+   * Completes a future on the executor, or inline if the executor has been shut down.
+   */
+  void dispatch(Runnable completion) {
     try {
       executor.execute(completion);
     } catch (RejectedExecutionException closed) {

@@ -7,9 +7,8 @@ import java.util.Map;
 
 /**
  * The contents of the file that caches the last valid entries of a configuration.
- *
- * @param version of the file's format
- * @param prefix of the keys, so that a file from another namespace is not used
+ * @param version the version of the file format
+ * @param prefix the key prefix, stored so that a file from another namespace is not used
  * @param at when the entries were written to the file
  * @param revision etcd's revision of the entries
  */

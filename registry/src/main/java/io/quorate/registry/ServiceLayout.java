@@ -105,7 +105,9 @@ public final class ServiceLayout {
     return ByteString.copyFromUtf8(root + service + "/");
   }
 
-  /** Returns a name for the view of a service that differs between layouts, and is a file name. */
+  /**
+   * Returns a name for the view of a service that is unique per layout and valid as a file name.
+   */
   String viewName(String service) {
     return isQuorate() ? service : service + "@" + Long.toHexString(digest(toString()));
   }
@@ -121,8 +123,9 @@ public final class ServiceLayout {
           "ports: %s (expected: one named %s, or another protocol in the layout)"
               .formatted(instance.ports(), protocol));
     }
-    // go-zero uses the lease or a configured number. The lease can change, and is not the
-    // instance's alone; with a number derived from the id, a restarted instance replaces its key.
+    // go-zero ends the key with the lease id or a configured number. Our lease can change and is
+    // shared between instances, so derive the number from the instance id. A restarted instance
+    // then replaces its own key.
     String id = instance.id();
     String name = format == Format.HOST_PORT && !id.matches("\\d{1,18}") ? "" + digest(id) : id;
     return prefix(instance.service()).concat(ByteString.copyFromUtf8(name));

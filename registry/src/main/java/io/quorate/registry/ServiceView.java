@@ -20,17 +20,18 @@ public final class ServiceView implements AutoCloseable {
   private final SharedView shared;
   private final InstantSource clock;
   private final Runnable release;
-  private final List<AutoCloseable> calls = new CopyOnWriteArrayList<>();
+  private final List<AutoCloseable> subscriptions = new CopyOnWriteArrayList<>();
 
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
-  /** What it had when it was closed. */
+  /**
+   * The snapshot at the time of closing; null while the view is open.
+   */
   private volatile @Nullable ServiceSnapshot last;
 
   /**
-   * A view.
-   *
-   * @param release tells that the shared part is not used by this view any more
+   * Creates a view.
+   * @param release releases this view's reference to {@code shared}
    */
   ServiceView(SharedView shared, InstantSource clock, Runnable release) {
     this.shared = shared;
@@ -78,9 +79,9 @@ public final class ServiceView implements AutoCloseable {
   }
 
   private AutoCloseable untilClosed(AutoCloseable added) {
-    calls.add(added);
+    subscriptions.add(added);
     return () -> {
-      calls.remove(added);
+      subscriptions.remove(added);
       added.close();
     };
   }
@@ -92,7 +93,7 @@ public final class ServiceView implements AutoCloseable {
    */
   public CompletableFuture<ServiceSnapshot> when(Predicate<? super ServiceSnapshot> condition) {
     CompletableFuture<ServiceSnapshot> found = new CompletableFuture<>();
-    AutoCloseable until =
+    AutoCloseable stateListener =
         shared.onState(
             snapshot -> {
               try {
@@ -105,21 +106,21 @@ public final class ServiceView implements AutoCloseable {
             });
     AutoCloseable waiting =
         () -> found.completeExceptionally(new IllegalStateException("view: closed"));
-    calls.add(waiting);
-    Runnable forget = shared.atEnd(() -> end(waiting));
+    subscriptions.add(waiting);
+    Runnable removeCloseHook = shared.onClose(() -> closeUnchecked(waiting));
     var unused =
         found.whenComplete(
             (snapshot, failed) -> {
-              calls.remove(waiting);
-              forget.run();
-              end(until);
+              subscriptions.remove(waiting);
+              removeCloseHook.run();
+              closeUnchecked(stateListener);
             });
     return found;
   }
 
-  private static void end(AutoCloseable calls) {
+  private static void closeUnchecked(AutoCloseable subscriptions) {
     try {
-      calls.close();
+      subscriptions.close();
     } catch (Exception impossible) {
       throw new IllegalStateException(impossible);
     }
@@ -136,7 +137,7 @@ public final class ServiceView implements AutoCloseable {
     }
     ServiceSnapshot now = shared.current();
     last = now.freshness() instanceof Freshness.Live live ? now.stale(live, clock.instant()) : now;
-    calls.forEach(ServiceView::end);
+    subscriptions.forEach(ServiceView::closeUnchecked);
     release.run();
   }
 }

@@ -22,8 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The instances of a service as this process knows them, for all its views of that service: however
- * many there are, etcd is read and watched once.
+ * The local copy of a service's instances. All {@link ServiceView}s of the service share it, so etcd is read and watched only once.
  */
 final class SharedView {
   private static final Logger log = LoggerFactory.getLogger(SharedView.class);
@@ -31,7 +30,7 @@ final class SharedView {
   private static final long LIVE = Long.MIN_VALUE;
 
   /** Changes within this time are written to the file together. */
-  private static final Duration SAVE = Duration.ofSeconds(1);
+  private static final Duration SAVE_DELAY = Duration.ofSeconds(1);
 
   private final EventLoop loop;
   private final InstantSource clock;
@@ -44,11 +43,15 @@ final class SharedView {
   private final CompletableFuture<ServiceSnapshot> first = new CompletableFuture<>();
   private final Listeners<ServiceSnapshot> listeners;
 
-  /** Also told when only the freshness has changed, or how many instances are held. */
+  /**
+   * Like {@code listeners}, but also notified if only the freshness or the held count changes.
+   */
   private final Listeners<ServiceSnapshot> conditions;
 
-  /** What waits for a condition, and ends with this. */
-  private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
+  /**
+   * Tasks to run on closing, which fail the pending futures of {@link ServiceView#when}.
+   */
+  private final Set<Runnable> closeHooks = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isClosed;
 
@@ -64,25 +67,30 @@ final class SharedView {
   private Timers.Timer holding = () -> {};
   private boolean isKnown;
 
-  /** Whether the file is to be written soon. */
+  /**
+   * Whether a write to the cache file is scheduled.
+   */
   private boolean isSaving;
 
   private volatile ServiceSnapshot current;
 
-  /** Since when etcd is not followed; {@link #LIVE} while it is. */
+  /**
+   * The time at which the view became stale, or {@link #LIVE} if it is not stale.
+   */
   private volatile long staleSinceNanos;
 
-  /** How many views there are; guarded by the map of the registry. */
+  /**
+   * The reference count. Guarded by the map in {@link SharedViews}.
+   */
   int users;
 
   private boolean isBegun;
 
   /**
-   * Nothing is known yet.
-   *
+   * Creates a view that has no data until {@link #begin} is called.
    * @param executor calls the listeners
-   * @param mirrors makes a copy of the keys with the prefix
-   * @param file keeps the instances for a start without etcd; null for none
+   * @param mirrors creates the mirror of the service's keys
+   * @param file the disk cache for a start during an etcd outage, or null for none
    */
   SharedView(
       EventLoop loop,
@@ -107,10 +115,12 @@ final class SharedView {
     registered = new RegisteredInstances(layout, service);
     guard = new LossGuard(hold);
     current = new ServiceSnapshot(service, List.of(), 0, new Freshness.Unknown());
-    mirror = mirrors.apply(new Follower());
+    mirror = mirrors.apply(new ChangeListener());
   }
 
-  /** Idempotent; on the loop. */
+  /**
+   * Starts following etcd. Idempotent. Call on the event loop.
+   */
   void begin() {
     if (!isBegun) {
       isBegun = true;
@@ -123,7 +133,9 @@ final class SharedView {
     return service;
   }
 
-  /** For how long etcd was not followed; any thread. */
+  /**
+   * Returns how long the view has been stale, or 0 if it is live. Thread-safe.
+   */
   long staleNanos() {
     long since = staleSinceNanos;
     return since == LIVE ? 0 : loop.nanos() - since;
@@ -154,7 +166,7 @@ final class SharedView {
 
   private void failed() {
     isFailing = true;
-    mirror.failures().ifPresent(failures::tell);
+    mirror.failures().ifPresent(failures::dispatch);
   }
 
   /** See {@link ServiceView#when}. */
@@ -163,19 +175,18 @@ final class SharedView {
   }
 
   /**
-   * Runs a task when nothing is told any more.
-   *
-   * @return forgets it
+   * Registers a task to run on closing, or runs it now if the view is already closed.
+   * @return an action that unregisters the task
    */
-  Runnable atEnd(Runnable task) {
-    waiting.add(task);
+  Runnable onClose(Runnable task) {
+    closeHooks.add(task);
     if (isClosed) {
       task.run();
     }
-    return () -> waiting.remove(task);
+    return () -> closeHooks.remove(task);
   }
 
-  private final class Follower implements KeyMirror.Listener {
+  private final class ChangeListener implements KeyMirror.Listener {
     @Override
     public void changed(NavigableSet<ByteString> keys) {
       isFailing = false;
@@ -200,11 +211,11 @@ final class SharedView {
       }
       if (!first.isDone()) {
         if (!isKnown && file != null) {
-          file.read().ifPresent(SharedView.this::use);
+          file.read().ifPresent(SharedView.this::loadCached);
         }
         return;
       }
-      show(
+      setSnapshot(
           new ServiceSnapshot(
               service,
               current.instances(),
@@ -219,15 +230,15 @@ final class SharedView {
     }
   }
 
-  private void show(ServiceSnapshot now, boolean isSame) {
+  private void setSnapshot(ServiceSnapshot now, boolean isSame) {
     current = now;
-    conditions.tell(now);
+    conditions.dispatch(now);
     if (!isSame) {
-      listeners.tell(now);
+      listeners.dispatch(now);
     }
   }
 
-  private void use(SavedInstances saved) {
+  private void loadCached(SavedInstances saved) {
     Map<String, Instance> known = new TreeMap<>();
     saved
         .instances()
@@ -241,7 +252,7 @@ final class SharedView {
               }
             });
     isKnown = true;
-    show(
+    setSnapshot(
         new ServiceSnapshot(
             service, List.copyOf(known.values()), 0, new Freshness.Saved(saved.at())),
         false);
@@ -250,7 +261,7 @@ final class SharedView {
   private void saveLater() {
     if (file != null && !isSaving) {
       isSaving = true;
-      loop.after(SAVE, this::save);
+      loop.after(SAVE_DELAY, this::save);
     }
   }
 
@@ -280,7 +291,7 @@ final class SharedView {
           loop.after(
               CHECK_HOLD,
               () -> {
-                if (guard.pass(loop.nanos())) {
+                if (guard.expire(loop.nanos())) {
                   publish();
                 }
                 checkHold();
@@ -293,10 +304,10 @@ final class SharedView {
         mirror.isLive() || !first.isDone()
             ? new Freshness.Live(mirror.revision())
             : current.freshness();
-    List<Instance> shown = guard.shown();
-    boolean isSame = isKnown && shown.equals(current.instances());
+    List<Instance> visible = guard.visible();
+    boolean isSame = isKnown && visible.equals(current.instances());
     isKnown = true;
-    show(new ServiceSnapshot(service, shown, guard.held(), freshness), isSame);
+    setSnapshot(new ServiceSnapshot(service, visible, guard.held(), freshness), isSame);
     first.complete(current);
     saveLater();
   }
@@ -313,7 +324,7 @@ final class SharedView {
     listeners.close();
     conditions.close();
     isClosed = true;
-    waiting.forEach(Runnable::run);
+    closeHooks.forEach(Runnable::run);
     holding.cancel();
     mirror.close();
     first.completeExceptionally(new IllegalStateException("view: closed"));

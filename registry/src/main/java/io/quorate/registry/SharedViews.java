@@ -9,24 +9,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** The services that this process follows, each once for all its views. For any threads. */
+/**
+ * Keeps one reference-counted {@link SharedView} per service. Thread-safe.
+ */
 final class SharedViews {
   /**
-   * How long a service is followed after its last view was closed: a gRPC channel that was idle
-   * opens a new one, perhaps while etcd is away.
+   * How long a service is still watched after its last view is closed. A gRPC channel that leaves idle mode opens a new view, possibly during an etcd outage.
    */
   private static final Duration LINGER = Duration.ofMinutes(1);
 
   private final EventLoop loop;
   private final RegistryConfig config;
-  private final Registry.Surroundings runtime;
+  private final Registry.Environment runtime;
   private final RegistryMetrics metrics;
   private final Map<String, SharedView> all = new ConcurrentHashMap<>();
 
   SharedViews(
       EventLoop loop,
       RegistryConfig config,
-      Registry.Surroundings runtime,
+      Registry.Environment runtime,
       RegistryMetrics metrics) {
     this.loop = loop;
     this.config = config;
@@ -70,9 +71,8 @@ final class SharedViews {
   }
 
   /**
-   * Stops following all services; their views keep what they have. On the loop.
-   *
-   * @return completes when their files are up to date
+   * Stops watching all services; their views keep their last state. Call on the event loop.
+   * @return completes when the cache files are up to date
    */
   CompletableFuture<Void> close() {
     return CompletableFuture.allOf(

@@ -25,16 +25,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One place in the queue for a lock. Each contender has a key under the same prefix; the oldest one
- * owns the lock. A contender watches only the key before its own, so that a release wakes one.
- *
- * <p>The revision in which the key was created is the fencing token: each owner's is greater than
- * that of all before it.
- *
+ * One contender's entry in the FIFO queue of a lock or election, following etcd's lock recipe.
+ * 
+ * <p>Each contender creates a key under a common prefix, attached to its lease, and the key with the lowest create revision holds the lock. A waiter watches only its predecessor, so a release wakes one waiter and causes no thundering herd.
+ * 
+ * <p>The key's create revision is the fencing token. Locks are granted in order of create revision, so each holder's token is greater than those of all earlier holders. A resource can therefore reject writes from a holder that was paused beyond the expiry of its lease.
+ * 
  * <p>Used on the {@link EventLoop}.
  */
 final class WaitQueue {
-  private static final Retry PAUSES =
+  private static final Retry BACKOFF =
       new Retry(Duration.ofMillis(50), Duration.ofSeconds(2), Integer.MAX_VALUE, 1);
 
   private final EventLoop loop;
@@ -46,39 +46,43 @@ final class WaitQueue {
   private final ByteString key;
   private final ByteString value;
 
-  /** Completes with the token when the lock is ours, or fails when the place is given up. */
+  /**
+   * Completes with the fencing token on acquisition, or fails if the contender leaves first.
+   */
   private final CompletableFuture<Long> owned = new CompletableFuture<>();
 
   private final CompletableFuture<String> lost = new CompletableFuture<>();
   private final CompletableFuture<Void> left = new CompletableFuture<>();
 
-  /** Whether etcd has shown an older key, and its deletion would be reported without delay. */
+  /**
+   * Whether a predecessor is known to exist. False while the watch on it is disconnected.
+   */
   private boolean isBlocked;
 
   private boolean leavesWhenBlocked;
   private boolean isDenied;
 
   /**
-   * The revision in which our key was created; 0 while it is not there, and then nothing is
-   * watched.
+   * The create revision of our key; 0 while it does not exist, in which case nothing is watched.
    */
   private long token;
 
-  /** The number of the latest question to etcd: answers to earlier ones say nothing any more. */
-  private long questions;
+  /**
+   * The sequence number of the latest request. Responses to earlier requests are ignored.
+   */
+  private long latestRequest;
 
   private int failures;
   private Timers.Timer next = () -> {};
   private Watches.@Nullable Watcher watcher;
-  private volatile boolean isOver;
+  private volatile boolean hasLeft;
 
   /**
-   * A place that is not taken yet.
-   *
-   * @param prefix of all contenders' keys
-   * @param end after all of them
-   * @param name of this contender, unique
-   * @param value for people, or for those who observe an election
+   * Creates a contender that has not joined the queue yet.
+   * @param prefix the prefix of all contenders' keys
+   * @param end the exclusive end of that key range
+   * @param name the unique key suffix of this contender
+   * @param value the key's value, which observers of an election see
    */
   WaitQueue(
       EventLoop loop,
@@ -108,7 +112,9 @@ final class WaitQueue {
     return lost;
   }
 
-  /** Completes when the place was given up, and the first attempt to delete its key has ended. */
+  /**
+   * Completes once the contender has left and the first attempt to delete its key has finished.
+   */
   CompletableFuture<Void> left() {
     return left;
   }
@@ -124,11 +130,13 @@ final class WaitQueue {
         || "etcdserver: user name is empty".equals(status.getDescription());
   }
 
-  boolean isOver() {
-    return isOver;
+  boolean hasLeft() {
+    return hasLeft;
   }
 
-  /** Gives the place up as soon as the lock is known to have another holder, which may be now. */
+  /**
+   * Leaves the queue as soon as another contender is known to be ahead, possibly immediately.
+   */
   void leaveWhenBlocked() {
     leavesWhenBlocked = true;
     blocked(isBlocked);
@@ -145,22 +153,26 @@ final class WaitQueue {
     return key;
   }
 
-  /** Whether the place was given up, or the lease may end soon; any thread. */
+  /**
+   * Returns whether the contender has left or its lease is about to expire. Thread-safe.
+   */
   boolean isEnding() {
-    return isOver || lease.isEnding();
+    return hasLeft || lease.isEnding();
   }
 
-  /** Takes a place at the end; also after a new lease was granted. */
+  /**
+   * Joins the back of the queue by creating our key, after obtaining a lease if necessary.
+   */
   void enter() {
-    if (isOver || token != 0) {
+    if (hasLeft || token != 0) {
       return;
     }
-    questions++;
+    latestRequest++;
     if (lease.id() == 0) {
-      lease.begin(); // It calls back.
+      lease.begin(); // The grant calls leaseReplaced, which enters again.
       return;
     }
-    long under = lease.id();
+    long leaseId = lease.id();
     TxnRequest.Builder request =
         TxnRequest.newBuilder()
             .addCompare(Conditions.createdIn(key, 0))
@@ -168,57 +180,63 @@ final class WaitQueue {
                 RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)));
     request
         .addSuccessBuilder()
-        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value).setLease(under));
-    ask(
+        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value).setLease(leaseId));
+    send(
         request.build(),
-        under,
-        answer -> {
-          if (answer.getSucceeded()) {
-            token = answer.getHeader().getRevision();
+        leaseId,
+        response -> {
+          if (response.getSucceeded()) {
+            token = response.getHeader().getRevision();
           } else {
-            // An earlier answer was lost.
-            token = answer.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
+            // An earlier attempt created the key, but its response was lost.
+            token = response.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
           }
-          lookAhead();
+          checkPredecessor();
         });
   }
 
-  private interface Answer {
-    void accept(TxnResponse answer);
+  private interface ResponseHandler {
+    void accept(TxnResponse response);
   }
 
-  /** Sends a request until it is answered; a lease that has ended puts us at the end again. */
-  private void ask(TxnRequest request, long under, Answer then) {
-    ask(request, under, then, ++questions);
+  /**
+   * Sends a request and retries it with backoff until it succeeds or is superseded. If the lease has expired, the contender rejoins at the back of the queue with a new lease.
+   */
+  private void send(TxnRequest request, long leaseId, ResponseHandler handler) {
+    send(request, leaseId, handler, ++latestRequest);
   }
 
-  private void ask(TxnRequest request, long under, Answer then, long number) {
-    if (number != questions) {
+  private void send(TxnRequest request, long leaseId, ResponseHandler handler, long number) {
+    if (number != latestRequest) {
       return;
     }
-    CompletableFuture<TxnResponse> asked = client.call(KVGrpc.getTxnMethod(), request);
+    CompletableFuture<TxnResponse> pending = client.call(KVGrpc.getTxnMethod(), request);
     var unused =
-        asked.whenComplete(
-            (answer, failed) -> {
+        pending.whenComplete(
+            (response, failed) -> {
               isDenied = isDenial(failed);
-              if (isOver) {
-                delete(under); // It may have come after the first one.
-              } else if (number != questions) {
-                return; // The key that it is about may be gone.
+              if (hasLeft) {
+                delete(leaseId); // This request may have created the key after leave deleted it.
+              } else if (number != latestRequest) {
+                return; // A stale response, about a key that may no longer exist.
               } else if (failed == null) {
                 failures = 0;
-                then.accept(answer);
+                handler.accept(response);
               } else if (Status.fromThrowable(failed).getCode() == Status.Code.NOT_FOUND) {
-                lease.ended(under);
+                lease.ended(leaseId);
               } else {
                 failures++;
-                next = loop.again(PAUSES, failures, () -> ask(request, under, then, number));
+                next = loop.again(BACKOFF, failures, () -> send(request, leaseId, handler, number));
               }
             });
   }
 
-  /** Finds the key before ours; none means that the lock is ours. */
-  private void lookAhead() {
+  /**
+   * Looks up our predecessor and watches it, or acquires the lock if there is none.
+   * 
+   * <p>The same transaction checks that our own key still exists. Otherwise a contender whose lease has expired could find no predecessor and consider itself the holder at the same time as its successor. The lookup is repeated when the predecessor is deleted, because that may have been a waiter that left, rather than the holder.
+   */
+  private void checkPredecessor() {
     stopWatching();
     TxnRequest.Builder request =
         TxnRequest.newBuilder().addCompare(Conditions.createdIn(key, token));
@@ -233,16 +251,16 @@ final class WaitQueue {
                 .setSortOrder(RangeRequest.SortOrder.DESCEND)
                 .setLimit(1)
                 .setKeysOnly(true));
-    ask(
+    send(
         request.build(),
         lease.id(),
-        answer -> {
-          if (!answer.getSucceeded()) {
-            keyIsGone("its key was deleted");
+        response -> {
+          if (!response.getSucceeded()) {
+            onKeyDeleted("its key was deleted");
             return;
           }
-          List<KeyValue> ahead = answer.getResponses(0).getResponseRange().getKvsList();
-          long seen = answer.getHeader().getRevision();
+          List<KeyValue> ahead = response.getResponses(0).getResponseRange().getKvsList();
+          long seen = response.getHeader().getRevision();
           if (ahead.isEmpty()) {
             watch(key, seen);
             if (owned.complete(token)) {
@@ -256,7 +274,7 @@ final class WaitQueue {
   }
 
   private void watch(ByteString watched, long seen) {
-    if (!isOver) {
+    if (!hasLeft) {
       watcher = watches.watch(watched, ByteString.EMPTY, seen + 1, new DeletionListener());
     }
   }
@@ -274,33 +292,35 @@ final class WaitQueue {
     public void changed(List<Event> events) {
       if (events.stream().anyMatch(each -> each.getType() == Event.EventType.DELETE)) {
         if (owned.isDone()) {
-          keyIsGone("its key was deleted");
+          onKeyDeleted("its key was deleted");
         } else {
-          lookAhead();
+          checkPredecessor();
         }
       }
     }
 
     @Override
     public void connected(boolean isConnected) {
-      blocked(isConnected); // A holder relies on its lease instead.
+      blocked(isConnected); // Affects only waiters; a holder relies on its lease.
     }
 
     @Override
     public void resumed() {
-      lookAhead();
+      checkPredecessor();
     }
 
     @Override
     public void lost(String why) {
       watcher = null;
-      lookAhead();
+      checkPredecessor();
     }
   }
 
-  /** The lease is checked when it could end, with time to stop before that. */
+  /**
+   * Reports the lock as lost shortly before the lease can expire, or schedules the next check.
+   */
   private void checkLease() {
-    if (isOver) {
+    if (hasLeft) {
       return;
     }
     if (lease.isEnding()) {
@@ -310,50 +330,53 @@ final class WaitQueue {
     }
   }
 
-  /** A new lease was granted: keys under the one before are gone. */
+  /**
+   * Handles the grant of a new lease. A key attached to the previous lease no longer exists.
+   */
   void leaseReplaced() {
     if (token != 0) {
-      keyIsGone("the lease has ended");
+      onKeyDeleted("the lease has ended");
     } else {
       enter();
     }
   }
 
-  private void keyIsGone(String why) {
+  private void onKeyDeleted(String why) {
     if (owned.isDone()) {
       lose(why);
-    } else if (!isOver) {
+    } else if (!hasLeft) {
       token = 0;
-      stopWatching(); // The key before the old one says nothing about the next place.
+      stopWatching(); // The new key may have a different predecessor.
       enter();
     }
   }
 
   private void lose(String why) {
-    if (!isOver) {
+    if (!hasLeft) {
       lost.complete(why);
       leave(new CancellationException());
     }
   }
 
   /**
-   * Gives the place up, whether it holds the lock or not; it never acquires the lock afterwards.
-   *
+   * Leaves the queue for good, and releases the lock if it is held.
    * @param why fails {@link #owned} if that has not completed
    */
   void leave(RuntimeException why) {
-    if (isOver) {
+    if (hasLeft) {
       return;
     }
-    isOver = true;
+    hasLeft = true;
     owned.completeExceptionally(why);
     next.cancel();
     stopWatching();
     delete(lease.id());
   }
 
-  /** Others wait for the key to go: this is tried until it succeeds, or the lease has ended. */
-  private void delete(long under) {
+  /**
+   * Deletes our key. It blocks all successors, so failures are retried while the lease exists.
+   */
+  private void delete(long leaseId) {
     CompletableFuture<?> deleted =
         client.call(
             KVGrpc.getDeleteRangeMethod(), DeleteRangeRequest.newBuilder().setKey(key).build());
@@ -361,9 +384,9 @@ final class WaitQueue {
         deleted.whenComplete(
             (done, failed) -> {
               left.complete(null);
-              if (failed != null && lease.id() == under && !(isDenial(failed) && token == 0)) {
+              if (failed != null && lease.id() == leaseId && !(isDenial(failed) && token == 0)) {
                 failures++;
-                loop.again(PAUSES, failures, () -> delete(under));
+                loop.again(BACKOFF, failures, () -> delete(leaseId));
               }
             });
   }

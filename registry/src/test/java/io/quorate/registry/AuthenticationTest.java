@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With an etcd that wants to know who calls. */
+/**
+ * Tests against an installed etcd that requires a password or a client certificate.
+ */
 @Timeout(300)
 @Tag("integration")
 class AuthenticationTest {
@@ -31,18 +33,18 @@ class AuthenticationTest {
       etcd.control("user", "add", "root:secret");
       etcd.control("auth", "enable");
       Channel channel = ClientInterceptors.intercept(etcd.channel(), connection);
-      // A call that took too long would be repeated, with an authentication of its own.
+      // A call that timed out would be retried, and could authenticate a second time.
       RegistryConfig config = RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
       try (Registry registry =
           Registry.connect(EtcdAddress.of(channel).user("root", "secret"), config)) {
         registry.register(Instance.of("orders", "10.0.0.1")).published().join();
         assertThat(connection.count(AuthGrpc.getAuthenticateMethod())).isEqualTo(1);
 
-        // The instance is watched soon, which may take an authentication of its own while etcd
-        // wants none.
+        // Wait for the registration's watch, which could otherwise start while authentication is
+        // disabled and cause an extra login.
         await().until(() -> connection.count(WatchGrpc.getWatchMethod()) > 0);
 
-        // That ends the tokens that etcd has given.
+        // Disabling authentication invalidates all tokens.
         etcd.control("--user=root:secret", "auth", "disable");
         etcd.control("auth", "enable");
         List<CompletableFuture<?>> calls = new ArrayList<>();
@@ -55,9 +57,11 @@ class AuthenticationTest {
     }
   }
 
-  /** Their stream keeps the authentication with which it was opened. */
+  /**
+   * The shared watch stream still has the token with which it was opened.
+   */
   @Test
-  void new_views_follow_after_the_authentication_has_ended(@TempDir Path directory)
+  void a_new_view_receives_changes_after_the_token_is_invalidated(@TempDir Path directory)
       throws Exception {
     try (InstalledEtcd etcd = new InstalledEtcd(directory)) {
       etcd.control("user", "add", "root:secret");
@@ -118,7 +122,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void both_sides_can_show_certificates(@TempDir Path directory) throws Exception {
+  void the_registry_connects_with_mutual_tls(@TempDir Path directory) throws Exception {
     Certificates.make(directory, "etcd", "ip:127.0.0.1");
     Certificates.make(directory, "client", "dns:client");
     List<String> flags =

@@ -48,17 +48,17 @@ class BalancingTest {
   }
 
   @Test
-  void of_servers_that_all_fail_at_least_half_get_calls() {
+  void at_least_half_of_the_servers_get_calls_when_all_fail() {
     for (int port = 1; port <= 5; port++) {
       register(port);
     }
     SimChannel channel = channel();
-    world.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     int before = channel.events;
     for (int i = 0; i < 10; i++) {
       assertThat(calls(channel, 500, Status.UNAVAILABLE)).hasSizeGreaterThanOrEqualTo(3);
     }
-    // Nothing happens in a loop: at most a few changes for each check of the outliers.
+    // No feedback loop: each round of outlier detection causes only a few updates.
     assertThat(channel.events - before).isLessThan(100);
     assertThat(channel.connects).isEqualTo(5);
   }
@@ -68,14 +68,14 @@ class BalancingTest {
     Registration stable = register(1);
     Registration canary = register(2);
     canary.update(instance -> instance.weight(0));
-    world.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     SimChannel channel = channel();
-    world.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     assertThat(calls(channel, 500, Status.OK)).containsOnlyKeys(1);
 
     stable.update(instance -> instance.weight(80));
     canary.update(instance -> instance.weight(20));
-    world.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     assertThat(calls(channel, 2_000, Status.OK).get(2)).isBetween(280, 520);
   }
 
@@ -83,7 +83,7 @@ class BalancingTest {
   void names_are_resolved_again_on_the_channels_offload_executor() {
     register(1);
     SimChannel channel = channel();
-    world.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     int before = channel.events;
     channel.refreshNameResolution();
     assertThat(channel.events).isEqualTo(before);
@@ -93,7 +93,7 @@ class BalancingTest {
   }
 
   @Test
-  void a_thousand_servers_get_connections_from_few_clients_each() {
+  void subsetting_limits_the_connections_per_client_and_per_server() {
     List<Registration> servers = new ArrayList<>();
     for (int port = 1; port <= 1_000; port++) {
       servers.add(register(port));
@@ -101,7 +101,7 @@ class BalancingTest {
     for (int i = 0; i < 100; i++) {
       channel();
     }
-    world.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     assertThat(channels).allSatisfy(each -> assertThat(each.connections).hasSize(50));
 
     // gRPC seeds each client's subset at random, so the test picks a server that is in one.
@@ -112,7 +112,7 @@ class BalancingTest {
     assertThat(itsClients).hasSizeLessThanOrEqualTo(23);
 
     servers.get(leaving - 1).close();
-    world.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     for (SimChannel each : channels) {
       assertThat(each.connects).isEqualTo(itsClients.contains(each) ? 51 : 50);
       assertThat(each.connections).hasSize(50).doesNotContain(leaving);
@@ -120,18 +120,18 @@ class BalancingTest {
   }
 
   @Test
-  void changes_that_concern_no_address_end_no_connection() {
+  void connections_stay_open_while_the_addresses_are_unchanged() {
     Registration first = register(5);
     for (int port = 1; port <= 4; port++) {
       register(port);
     }
     SimChannel channel = channel();
-    world.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     assertThat(channel.connects).isEqualTo(5);
     first.update(instance -> instance.weight(10).metadata("version", "2"));
     registry.register(Instance.of("orders", "10.0.0.1").id("0").port(Instance.GRPC, 5));
     first.close();
-    world.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     assertThat(channel.connects).isEqualTo(5);
     assertThat(channel.connections).hasSize(5);
   }

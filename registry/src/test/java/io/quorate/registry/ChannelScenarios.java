@@ -58,7 +58,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 abstract class ChannelScenarios {
   /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
-  private static final RegistryConfig PATIENT =
+  private static final RegistryConfig LONG_TIMEOUTS =
       RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
 
   private final AutoCloseable etcd;
@@ -70,9 +70,11 @@ abstract class ChannelScenarios {
 
   private final List<Server> servers = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
-  private volatile boolean isOver;
+  private volatile boolean isStopped;
 
-  /** How many were ever made to the servers. */
+  /**
+   * The total number of connections that the servers have accepted.
+   */
   private final AtomicInteger connections = new AtomicInteger();
 
   ChannelScenarios(boolean isInstalled, Path directory) throws Exception {
@@ -90,20 +92,22 @@ abstract class ChannelScenarios {
       killEtcd = connection::kill;
       channel = ClientInterceptors.intercept(fake.channel(), connection);
     }
-    registry = Registry.connect(EtcdAddress.of(channel), PATIENT);
+    registry = Registry.connect(EtcdAddress.of(channel), LONG_TIMEOUTS);
     discovery = registry;
   }
 
   @AfterEach
   void close() throws Exception {
-    isOver = true;
+    isStopped = true;
     channels.forEach(ManagedChannel::shutdownNow);
     registry.close();
     servers.forEach(Server::shutdownNow);
     etcd.close();
   }
 
-  /** Starts a server that answers with its number, and registers it. */
+  /**
+   * Starts and registers a server that responds with its number.
+   */
   private Registration serve(int number, String version) throws IOException {
     return serve(number, version, new ServerDrain());
   }
@@ -119,7 +123,7 @@ abstract class ChannelScenarios {
   }
 
   private Registration serve(
-      String version, ServerDrain drain, Consumer<StreamObserver<RangeResponse>> answer)
+      String version, ServerDrain drain, Consumer<StreamObserver<RangeResponse>> handler)
       throws IOException {
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -136,7 +140,7 @@ abstract class ChannelScenarios {
                 new KVGrpc.KVImplBase() {
                   @Override
                   public void range(RangeRequest request, StreamObserver<RangeResponse> caller) {
-                    answer.accept(caller);
+                    handler.accept(caller);
                   }
                 })
             .build()
@@ -184,14 +188,16 @@ abstract class ChannelScenarios {
         .getCount();
   }
 
-  private static void awaitAnswers(KVGrpc.KVBlockingStub client, Long... numbers) {
+  private static void awaitResponsesFrom(KVGrpc.KVBlockingStub client, Long... numbers) {
     await()
         .until(
             () -> Stream.generate(() -> call(client)).limit(50).collect(toSet()),
             Set.of(numbers)::equals);
   }
 
-  /** Clients that call all the time, each at most so often; completes with the number of calls. */
+  /**
+   * Runs clients that call in a loop, with a delay between calls. Completes with the call count.
+   */
   private CompletableFuture<Long> load(int clients, Duration between) {
     ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     List<CompletableFuture<Long>> all =
@@ -206,7 +212,7 @@ abstract class ChannelScenarios {
 
   private long calls(KVGrpc.KVBlockingStub client, Duration between) {
     long count = 0;
-    while (!isOver || count < 2) {
+    while (!isStopped || count < 2) {
       var unused = client.range(RangeRequest.getDefaultInstance());
       count++;
       LockSupport.parkNanos(between.toNanos());
@@ -215,16 +221,16 @@ abstract class ChannelScenarios {
   }
 
   @Test
-  void calls_go_to_all_servers_that_take_them() throws Exception {
+  void calls_go_to_all_serving_instances_that_match_the_target() throws Exception {
     serve(1, "1");
     Registration second = serve(2, "1");
     KVGrpc.KVBlockingStub client = client("registry:///orders");
-    awaitAnswers(client, 1L, 2L);
+    awaitResponsesFrom(client, 1L, 2L);
     serve(3, "2");
-    awaitAnswers(client, 1L, 2L, 3L);
+    awaitResponsesFrom(client, 1L, 2L, 3L);
     second.update(instance -> instance.status(Instance.Status.DRAINING));
-    awaitAnswers(client, 1L, 3L);
-    awaitAnswers(client("registry:///orders?version=2"), 3L);
+    awaitResponsesFrom(client, 1L, 3L);
+    awaitResponsesFrom(client("registry:///orders?version=2"), 3L);
   }
 
   @Test
@@ -234,9 +240,9 @@ abstract class ChannelScenarios {
       serve(1, "1");
       Registration second = serve(2, "2");
       KVGrpc.KVBlockingStub client = client("registry:///orders");
-      awaitAnswers(client, 1L, 2L);
+      awaitResponsesFrom(client, 1L, 2L);
       second.update(instance -> instance.status(Instance.Status.DRAINING));
-      awaitAnswers(client, 1L);
+      awaitResponsesFrom(client, 1L);
     }
     assertThat(registry.services().join()).isEmpty();
   }
@@ -249,12 +255,12 @@ abstract class ChannelScenarios {
     view.when(seen -> seen.serving().size() == 2).join();
     CompletableFuture<Long> calls = load(50, Duration.ofMillis(20));
     KVGrpc.KVBlockingStub client = client("registry:///orders");
-    awaitAnswers(client, 1L, 2L);
+    awaitResponsesFrom(client, 1L, 2L);
     killEtcd.run();
     await().until(() -> view.current().freshness() instanceof Freshness.Stale);
-    awaitAnswers(client, 1L, 2L);
+    awaitResponsesFrom(client, 1L, 2L);
     assertThat(view.current().serving()).hasSize(2);
-    isOver = true;
+    isStopped = true;
     assertThat(calls.join()).isGreaterThan(50);
   }
 
@@ -268,14 +274,14 @@ abstract class ChannelScenarios {
       drains.add(new ServerDrain());
       registrations.add(serve(number, "1", drains.get(number)));
     }
-    awaitAnswers(client("registry:///orders"), 0L, 1L, 2L);
+    awaitResponsesFrom(client("registry:///orders"), 0L, 1L, 2L);
     CompletableFuture<Long> calls = load(10, Duration.ofMillis(20));
     for (int number = 0; number < 3; number++) {
       serve(number + 3, "2");
       drains.get(number).end(registrations.get(number), servers.get(number));
     }
-    awaitAnswers(client("registry:///orders"), 3L, 4L, 5L);
-    isOver = true;
+    awaitResponsesFrom(client("registry:///orders"), 3L, 4L, 5L);
+    isStopped = true;
     assertThat(calls.join()).isGreaterThan(100);
   }
 
@@ -283,7 +289,7 @@ abstract class ChannelScenarios {
   private double share(AtomicInteger calls, Duration deadline) {
     KVGrpc.KVBlockingStub client = client("registry:///orders");
     Supplier<String> call =
-        () -> why(client.withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS));
+        () -> callError(client.withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS));
     await().until(call::get, any -> calls.get() > 0);
     int first = 100;
     int others = 500;
@@ -298,7 +304,7 @@ abstract class ChannelScenarios {
   }
 
   @Test
-  void a_server_that_fails_at_once_attracts_no_calls() throws Exception {
+  void a_server_that_fails_fast_gets_few_calls() throws Exception {
     AtomicInteger calls = new AtomicInteger();
     for (int number = 1; number <= 4; number++) {
       serve(number, "1");
@@ -328,38 +334,38 @@ abstract class ChannelScenarios {
   }
 
   @Test
-  void of_servers_that_all_fail_at_least_half_get_calls() throws Exception {
+  void at_least_half_of_the_servers_get_calls_when_all_fail() throws Exception {
     Set<Integer> called = ConcurrentHashMap.newKeySet();
     for (int number = 1; number <= 5; number++) {
-      int its = number;
+      int serverNumber = number;
       serve(
           "1",
           new ServerDrain(),
           caller -> {
-            called.add(its);
+            called.add(serverNumber);
             caller.onError(Status.UNAVAILABLE.asException());
           });
     }
-    // The policy's clock stands still: a server whose call happened to be slow would get no more.
+    // Freeze the policy's clock, or a server with one slow call would get no further ones.
     try (SimulatedBalancing balancing = new SimulatedBalancing(new SimWorld(1))) {
       KVGrpc.KVBlockingStub client = client(balancing.serviceConfig());
       await()
           .until(
               () -> {
-                assertThat(why(client)).startsWith("UNAVAILABLE");
+                assertThat(callError(client)).startsWith("UNAVAILABLE");
                 return called.size() == 5;
               });
       for (int round = 0; round < 5; round++) {
         called.clear();
         for (int i = 0; i < 200; i++) {
-          assertThat(why(client)).startsWith("UNAVAILABLE");
+          assertThat(callError(client)).startsWith("UNAVAILABLE");
         }
         assertThat(called).hasSizeGreaterThanOrEqualTo(3);
       }
     }
   }
 
-  private static final Map<String, ?> EJECTS_AT_ONCE =
+  private static final Map<String, ?> EJECTS_IMMEDIATELY =
       Map.of(
           "loadBalancingConfig",
           List.of(
@@ -377,35 +383,39 @@ abstract class ChannelScenarios {
                       "childPolicy",
                       List.of(Map.of("registry_least_loaded", Map.of()))))));
 
-  /** gRPC's outlier detection remembers that server, and cannot take a new connection to it. */
+  /**
+   * gRPC's outlier detection cannot accept a new subchannel for an address that it has ejected.
+   */
   @Tag("integration")
   @Test
-  void a_server_that_was_ejected_returns_after_it_had_left() throws Exception {
-    AtomicBoolean isWell = new AtomicBoolean();
+  void an_ejected_server_gets_calls_again_after_it_drains_and_returns() throws Exception {
+    AtomicBoolean isHealthy = new AtomicBoolean();
     Registration server =
         serve(
             "1",
             new ServerDrain(),
             caller -> {
-              if (isWell.get()) {
+              if (isHealthy.get()) {
                 caller.onNext(RangeResponse.getDefaultInstance());
                 caller.onCompleted();
               } else {
                 caller.onError(Status.UNAVAILABLE.withDescription("not well").asException());
               }
             });
-    KVGrpc.KVBlockingStub client = client(EJECTS_AT_ONCE);
-    await().until(() -> why(client).contains("eject"));
-    isWell.set(true);
+    KVGrpc.KVBlockingStub client = client(EJECTS_IMMEDIATELY);
+    await().until(() -> callError(client).contains("eject"));
+    isHealthy.set(true);
     server.update(now -> now.status(Instance.Status.DRAINING));
-    await().until(() -> why(client).contains("no instance is serving"));
+    await().until(() -> callError(client).contains("no instance is serving"));
     server.update(now -> now.status(Instance.Status.SERVING));
-    String why = await().until(() -> why(client), reason -> !reason.startsWith("UNAVAILABLE"));
-    assertThat(why).isEmpty();
+    String callError = await().until(() -> callError(client), reason -> !reason.startsWith("UNAVAILABLE"));
+    assertThat(callError).isEmpty();
   }
 
-  /** Why a call has failed; empty if it has not. */
-  private static String why(KVGrpc.KVBlockingStub client) {
+  /**
+   * Makes a call, and returns its error message or an empty string on success.
+   */
+  private static String callError(KVGrpc.KVBlockingStub client) {
     try {
       var unused = client.range(RangeRequest.getDefaultInstance());
       return "";
@@ -415,7 +425,7 @@ abstract class ChannelScenarios {
   }
 
   @Test
-  void a_name_without_an_address_is_named() {
+  void an_unresolvable_host_is_named_in_the_error() {
     String tooLong = "x".repeat(64);
     registry.register(Instance.of("orders", tooLong).port(Instance.GRPC, 1)).published().join();
     KVGrpc.KVBlockingStub client = client("registry:///orders");
@@ -424,7 +434,7 @@ abstract class ChannelScenarios {
   }
 
   @Test
-  void a_client_connects_to_fifty_servers_and_changes_end_no_connection() throws Exception {
+  void a_client_connects_to_fifty_servers_and_keeps_them_when_metadata_changes() throws Exception {
     List<Registration> registrations = new ArrayList<>();
     for (int number = 1; number <= 60; number++) {
       registrations.add(serve(number, "1"));
@@ -442,7 +452,7 @@ abstract class ChannelScenarios {
   }
 
   @Test
-  void a_channel_may_be_there_before_its_service() throws Exception {
+  void a_channel_can_be_created_before_its_service_is_registered() throws Exception {
     KVGrpc.KVBlockingStub client = client("registry:///orders");
     assertThatThrownBy(() -> client.range(RangeRequest.getDefaultInstance()))
         .hasMessage("UNAVAILABLE: orders: no instance is serving (0 are registered)");
@@ -461,12 +471,12 @@ abstract class ChannelScenarios {
             "loadBalancingConfig",
             List.of(Map.of("round_robin", Map.of())));
 
-    // Without its own config the call would have no limit, and fail at once.
-    assertThat(why(client(config))).startsWith("DEADLINE_EXCEEDED");
+    // Without this service config, the call would fail immediately with UNAVAILABLE.
+    assertThat(callError(client(config))).startsWith("DEADLINE_EXCEEDED");
   }
 
   @Test
-  void targets_are_checked() {
+  void malformed_targets_are_rejected() {
     for (String wrong : List.of("registry://host/orders", "registry:///a/b", "registry:///a?b")) {
       assertThatThrownBy(() -> client(wrong).range(RangeRequest.getDefaultInstance()))
           .as(wrong)

@@ -78,7 +78,7 @@ abstract class ConfigScenarios {
   }
 
   @Test
-  void entries_that_are_not_valid_are_refused() {
+  void invalid_entries_are_rejected_and_the_last_valid_value_is_kept() {
     set(1, 2);
     awaitValue(1, 2);
     set(2, 1);

@@ -30,11 +30,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 @Tag("repeat")
 final class ConnectionFailureTest {
-  private static final RegistryConfig PATIENT =
+  private static final RegistryConfig LONG_TIMEOUTS =
       RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
 
   private static void assertReported(EtcdAddress etcd, String... parts) {
-    try (Registry registry = Registry.connect(etcd, PATIENT)) {
+    try (Registry registry = Registry.connect(etcd, LONG_TIMEOUTS)) {
       ManagedChannel channel =
           Grpc.newChannelBuilder("registry:///orders", InsecureChannelCredentials.create())
               .setNameResolverArg(RegistryNameResolverProvider.REGISTRY, registry)
@@ -104,11 +104,11 @@ final class ConnectionFailureTest {
   }
 
   @Test
-  void one_member_that_is_down_is_no_failure() throws Exception {
+  void no_failure_is_reported_while_another_member_is_available() throws Exception {
     String down = "http://127.0.0.1:" + Ports.reserve();
     try (EtcdNode etcd = EtcdNode.temporary();
-        Registry registry = Registry.connect(EtcdAddress.of(down, etcd.endpoint()), PATIENT);
-        Registry locks = Registry.connect(EtcdAddress.of(down, etcd.endpoint()), PATIENT)) {
+        Registry registry = Registry.connect(EtcdAddress.of(down, etcd.endpoint()), LONG_TIMEOUTS);
+        Registry locks = Registry.connect(EtcdAddress.of(down, etcd.endpoint()), LONG_TIMEOUTS)) {
       ServiceView view = registry.view("orders");
       List<String> failures = new CopyOnWriteArrayList<>();
       view.onFailure(failures::add);

@@ -22,8 +22,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DeploymentContractTest {
   private static final List<String> SERVICES = List.of("orders", "refund", "search");
 
-  /** For the tests in which no lease is at stake, so that a busy machine cannot end one. */
-  private static final RegistryConfig PATIENT =
+  /**
+   * For tests that are not about lease expiry, so that a busy machine cannot cause one.
+   */
+  private static final RegistryConfig LONG_TIMEOUTS =
       RegistryConfig.defaults().timeout(Duration.ofMinutes(1)).ttl(Duration.ofSeconds(30));
 
   /** Two processes, of which the first holds a lock and leads an election. */
@@ -94,7 +96,7 @@ class DeploymentContractTest {
   void the_contract_holds(Deployment.Kind kind, @TempDir Path directory) throws Exception {
     try (Deployment etcd = new Deployment(kind, directory)) {
       etcd.start();
-      try (Pair pair = new Pair(etcd.connect(PATIENT), etcd.connect(PATIENT))) {
+      try (Pair pair = new Pair(etcd.connect(LONG_TIMEOUTS), etcd.connect(LONG_TIMEOUTS))) {
         pair.assertChangesArrive();
         pair.assertStillHeld();
         pair.assertHandover();
@@ -103,8 +105,7 @@ class DeploymentContractTest {
   }
 
   /**
-   * Only a list of members promises that nothing is lost. The proxy itself stays with a frozen
-   * member.
+   * Locks are only guaranteed to survive if the client has the list of members. etcd's grpc-proxy does not fail over from a suspended member.
    */
   @Tag("long")
   @ParameterizedTest
@@ -169,7 +170,7 @@ class DeploymentContractTest {
       throws Exception {
     try (Deployment etcd = new Deployment(kind, directory)) {
       etcd.start();
-      try (Pair pair = new Pair(etcd.connect(PATIENT), etcd.connect(PATIENT))) {
+      try (Pair pair = new Pair(etcd.connect(LONG_TIMEOUTS), etcd.connect(LONG_TIMEOUTS))) {
         pair.assertChangesArrive();
         etcd.backUp();
         pair.lock.close();

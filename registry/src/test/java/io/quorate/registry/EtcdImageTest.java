@@ -10,12 +10,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.testcontainers.containers.GenericContainer;
 
-/** The etcd of an image, which the system property {@code quorate.image.etcd} can name. */
+/**
+ * Tests against etcd in a container. The property {@code quorate.image.etcd} selects the image.
+ */
 @Tag("containers")
 @Timeout(300)
 class EtcdImageTest {
   @Test
-  void an_image_of_etcd_serves_all_parts_of_a_registry() throws Exception {
+  void discovery_configuration_and_locks_work_with_etcd_in_a_container() throws Exception {
     try (GenericContainer<?> etcd = Containers.etcd()) {
       etcd.start();
       EtcdAddress address = EtcdAddress.of("http://" + Containers.address(etcd));

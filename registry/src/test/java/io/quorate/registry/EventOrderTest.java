@@ -10,15 +10,16 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
-/** Users are told of changes in their order, whatever the order in which their threads get them. */
+/**
+ * The application sees changes in order, even if its executor reorders tasks.
+ */
 class EventOrderTest {
   private static final String LIMIT = "quorate/v1/config/orders/limit";
 
   /**
-   * Keeps tasks for a while, and then runs them with the next one, the latest first, on the thread
-   * that brings it.
+   * Queues tasks while {@code isBusy} is set. The next submission after that runs them all on the calling thread, in reverse order.
    */
-  private static final class Busy implements Executor {
+  private static final class ReorderingExecutor implements Executor {
     final Deque<Runnable> tasks = new ArrayDeque<>();
     boolean isBusy;
 
@@ -31,16 +32,16 @@ class EventOrderTest {
     }
   }
 
-  private final Busy users = new Busy();
+  private final ReorderingExecutor callbacks = new ReorderingExecutor();
 
   private VirtualWorld world() {
     VirtualWorld world = new VirtualWorld();
-    world.users = users;
+    world.callbacks = callbacks;
     return world;
   }
 
   @Test
-  void a_valid_change_stays_when_an_invalid_one_follows_at_once() {
+  void a_valid_change_is_kept_when_an_invalid_one_follows_immediately() {
     try (VirtualWorld world = world();
         Registry registry = world.registry(new Faults())) {
       ConfigView<Integer> view =
@@ -48,15 +49,16 @@ class EventOrderTest {
       world.put(LIMIT, "1");
       world.await(() -> assertThat(view.current().value()).contains(1));
 
-      users.isBusy = true;
+      callbacks.isBusy = true;
       world.put(LIMIT, "2");
-      world.pass(Duration.ofSeconds(1));
+      world.advance(Duration.ofSeconds(1));
       world.put(LIMIT, "none");
-      world.pass(Duration.ofSeconds(1));
+      world.advance(Duration.ofSeconds(1));
       assertThat(view.current().value()).contains(1);
 
-      users.isBusy = false;
-      // The thread that publishes values brings a listener, so it is busy with the tasks meanwhile.
+      callbacks.isBusy = false;
+      // Adding a listener runs the queued reads on the event loop, so both finish before either
+      // result is published.
       var unused = view.onChange(snapshot -> {});
       world.await(() -> assertThat(view.current().rejected()).isPresent());
       assertThat(view.current().value()).contains(2);
@@ -64,7 +66,7 @@ class EventOrderTest {
   }
 
   @Test
-  void a_registration_tells_its_loss_before_its_return() {
+  void a_registration_reports_its_loss_before_its_republication() {
     try (VirtualWorld world = world();
         Registry registry = world.registry(new Faults())) {
       List<RegistrationEvent> events = new ArrayList<>();
@@ -72,12 +74,12 @@ class EventOrderTest {
       world.await(() -> assertThat(registration.published()).isCompleted());
       registration.onEvent(events::add);
 
-      users.isBusy = true;
+      callbacks.isBusy = true;
       world.delete("quorate/v1/services/orders/10.0.0.1");
-      world.pass(Duration.ofSeconds(10));
-      assertThat(users.tasks).isNotEmpty();
-      users.isBusy = false;
-      users.execute(() -> {});
+      world.advance(Duration.ofSeconds(10));
+      assertThat(callbacks.tasks).isNotEmpty();
+      callbacks.isBusy = false;
+      callbacks.execute(() -> {});
       assertThat(events).hasSize(2);
       assertThat(events).first().isInstanceOf(RegistrationEvent.Lost.class);
       assertThat(events).last().isInstanceOf(RegistrationEvent.Published.class);

@@ -19,12 +19,18 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What can go wrong between a client and a member of etcd. For any threads. */
+/**
+ * Injects network faults between a client and an etcd member. Thread-safe.
+ */
 final class Faults implements ClientInterceptor {
-  /** The calls that were made, by method. */
+  /**
+   * The method name of each call so far.
+   */
   private final Queue<String> calls = new ConcurrentLinkedQueue<>();
 
-  /** Runs all that follows, one after the other. */
+  /**
+   * Serializes access to the mutable state below.
+   */
   private final SynchronizationContext context =
       new SynchronizationContext(
           (thread, failure) -> {
@@ -35,37 +41,55 @@ final class Faults implements ClientInterceptor {
   private boolean isDown;
   private boolean isSilent;
 
-  /** How many streams end right after their first answer. */
+  /**
+   * The number of streams still to fail right after their first response.
+   */
   volatile int shortStreams;
 
-  /** Whether answers get lost, one by one, which gRPC does not allow. */
+  /**
+   * Whether response messages are silently dropped, which real gRPC never does.
+   */
   volatile boolean isDropping;
 
-  /** Whether each answer arrives twice. */
+  /**
+   * Whether each response is delivered twice.
+   */
   volatile boolean isRepeating;
 
-  /** Passes requests and answers on later; each call asks for a way of its own. */
+  /**
+   * Supplies each call with an executor that carries its messages, and may delay them.
+   */
   volatile Supplier<Executor> network = () -> Runnable::run;
 
-  /** The method whose answers wait for {@link #deliver}. */
+  /**
+   * The method whose responses wait for {@link #deliver}.
+   */
   private @Nullable String held;
 
-  /** An answer on hold, which arrives in several parts. */
+  /**
+   * One held part of a response: its headers, a message or its status.
+   */
   private record Part(Call<?, ?> call, Runnable arrival) {}
 
   private final Queue<Part> onHold = new ConcurrentLinkedQueue<>();
 
-  /** The method whose next answer is lost. */
+  /**
+   * The method whose next call fails instead of delivering its response.
+   */
   private @Nullable String lost;
 
-  /** The method whose next answer is dropped, while its call goes on. */
+  /**
+   * The method whose next response is dropped while its call stays open.
+   */
   private @Nullable String dropped;
 
   void dropOnce(MethodDescriptor<?, ?> method) {
     context.execute(() -> dropped = method.getFullMethodName());
   }
 
-  /** Cuts the connection: all its calls end, and no new ones are possible. */
+  /**
+   * Breaks the connection: open and new calls fail with {@code UNAVAILABLE}.
+   */
   void kill() {
     context.execute(
         () -> {
@@ -74,12 +98,16 @@ final class Faults implements ClientInterceptor {
         });
   }
 
-  /** Nothing is answered any more. */
+  /**
+   * Silently drops all traffic, as if the member hung.
+   */
   void suspend() {
     context.execute(() -> isSilent = true);
   }
 
-  /** Ends {@link #kill} and {@link #suspend}. */
+  /**
+   * Reverts {@link #kill} and {@link #suspend}, and fails the calls that are still open.
+   */
   void heal() {
     context.execute(
         () -> {
@@ -89,7 +117,9 @@ final class Faults implements ClientInterceptor {
         });
   }
 
-  /** Ends all open calls, as the member itself would. */
+  /**
+   * Closes all open calls with a status, as if the member had sent it.
+   */
   void end(Status status) {
     context.execute(() -> endAll(status));
   }
@@ -98,17 +128,23 @@ final class Faults implements ClientInterceptor {
     List.copyOf(open).forEach(call -> call.end(status));
   }
 
-  /** The next request of a method has its effect, but no answer arrives. */
-  void loseAnswer(MethodDescriptor<?, ?> method) {
+  /**
+   * Lets the next call of a method take effect in etcd, but fails it with {@code UNAVAILABLE}.
+   */
+  void loseResponse(MethodDescriptor<?, ?> method) {
     context.execute(() -> lost = method.getFullMethodName());
   }
 
-  /** Answers of a method have to wait until they are delivered. */
+  /**
+   * Holds back the responses of a method until the test delivers them.
+   */
   void hold(MethodDescriptor<?, ?> method) {
     context.execute(() -> held = method.getFullMethodName());
   }
 
-  /** Lets the oldest answer on hold arrive. */
+  /**
+   * Delivers the oldest held response.
+   */
   void deliver() {
     context.execute(
         () -> {
@@ -119,7 +155,9 @@ final class Faults implements ClientInterceptor {
         });
   }
 
-  /** Ends {@link #hold}; answers on hold arrive. */
+  /**
+   * Delivers all held responses and stops holding new ones.
+   */
   void deliverAll() {
     context.execute(
         () -> {
@@ -142,14 +180,16 @@ final class Faults implements ClientInterceptor {
 
   private final class Call<Q, R> extends SimpleForwardingClientCall<Q, R> {
     private final String method;
-    private final Executor way = network.get();
-    private boolean losesAnswer;
+    private final Executor link = network.get();
+    private boolean losesResponse;
     private @Nullable Listener<R> listener;
 
-    /** Whether the member knows of it. */
+    /**
+     * Whether the call has reached the member.
+     */
     private boolean isStarted;
 
-    private boolean isOver;
+    private boolean isClosed;
     private boolean isCancelled;
     private final boolean isUnary;
 
@@ -160,75 +200,75 @@ final class Faults implements ClientInterceptor {
     }
 
     @Override
-    public void start(Listener<R> itsListener, Metadata headers) {
-      context.execute(() -> opened(itsListener));
-      way.execute(() -> context.execute(() -> begin(itsListener, headers)));
+    public void start(Listener<R> callListener, Metadata headers) {
+      context.execute(() -> opened(callListener));
+      link.execute(() -> context.execute(() -> begin(callListener, headers)));
     }
 
-    private void opened(Listener<R> itsListener) {
-      listener = itsListener;
+    private void opened(Listener<R> callListener) {
+      listener = callListener;
       open.add(this);
       if (isDown) {
         end(Status.UNAVAILABLE);
       }
     }
 
-    private void begin(Listener<R> itsListener, Metadata headers) {
-      losesAnswer = method.equals(lost);
-      if (losesAnswer) {
+    private void begin(Listener<R> callListener, Metadata headers) {
+      losesResponse = method.equals(lost);
+      if (losesResponse) {
         lost = null;
       }
-      // What was sent before the caller gave up arrives all the same.
-      if (!isDown && !isSilent && (!isOver || isUnary)) {
+      // A delayed unary request still reaches etcd after its caller has cancelled it.
+      if (!isDown && !isSilent && (!isClosed || isUnary)) {
         isStarted = true;
-        delegate().start(new Answers(itsListener), headers);
+        delegate().start(new ResponseListener(callListener), headers);
       }
     }
 
-    private final class Answers extends SimpleForwardingClientCallListener<R> {
-      Answers(Listener<R> delegate) {
+    private final class ResponseListener extends SimpleForwardingClientCallListener<R> {
+      ResponseListener(Listener<R> delegate) {
         super(delegate);
       }
 
-      private boolean isHeard() {
-        return !isSilent && !isOver;
+      private boolean canDeliver() {
+        return !isSilent && !isClosed;
       }
 
       @Override
       public void onHeaders(Metadata headers) {
         arrive(
             () -> {
-              if (isHeard()) {
+              if (canDeliver()) {
                 delegate().onHeaders(headers);
               }
             });
       }
 
-      private void arrive(Runnable answer) {
-        way.execute(
+      private void arrive(Runnable delivery) {
+        link.execute(
             () ->
                 context.execute(
                     () -> {
                       if (method.equals(held)) {
-                        onHold.add(new Part(Call.this, answer));
+                        onHold.add(new Part(Call.this, delivery));
                       } else {
-                        answer.run();
+                        delivery.run();
                       }
                     }));
       }
 
       @Override
       public void onMessage(R message) {
-        arrive(() -> pass(message));
+        arrive(() -> forward(message));
       }
 
-      private void pass(R message) {
+      private void forward(R message) {
         if (isDropping || method.equals(dropped)) {
           dropped = null;
           Call.this.delegate().request(1);
-        } else if (losesAnswer) {
+        } else if (losesResponse) {
           end(Status.UNAVAILABLE);
-        } else if (isHeard()) {
+        } else if (canDeliver()) {
           delegate().onMessage(message);
           if (isRepeating) {
             delegate().onMessage(message);
@@ -253,8 +293,8 @@ final class Faults implements ClientInterceptor {
 
     private void end(Status status) {
       open.remove(this);
-      if (!isOver && listener != null) {
-        isOver = true;
+      if (!isClosed && listener != null) {
+        isClosed = true;
         if (isStarted) {
           isCancelled = true;
           delegate().cancel("ended by the test", null);
@@ -268,8 +308,8 @@ final class Faults implements ClientInterceptor {
       context.execute(() -> end(Status.CANCELLED.withDescription(message)));
     }
 
-    private void ifHeard(Runnable request) {
-      way.execute(
+    private void sendIfConnected(Runnable request) {
+      link.execute(
           () ->
               context.execute(
                   () -> {
@@ -281,17 +321,17 @@ final class Faults implements ClientInterceptor {
 
     @Override
     public void request(int messages) {
-      ifHeard(() -> delegate().request(messages));
+      sendIfConnected(() -> delegate().request(messages));
     }
 
     @Override
     public void sendMessage(Q message) {
-      ifHeard(() -> delegate().sendMessage(message));
+      sendIfConnected(() -> delegate().sendMessage(message));
     }
 
     @Override
     public void halfClose() {
-      ifHeard(() -> delegate().halfClose());
+      sendIfConnected(() -> delegate().halfClose());
     }
   }
 }

@@ -54,7 +54,7 @@ class HealthCheckTest {
         () -> isHealthy);
   }
 
-  private void pass(int seconds, boolean result) {
+  private void advance(int seconds, boolean result) {
     isHealthy = result;
     world.advance(Duration.ofSeconds(seconds));
   }
@@ -63,24 +63,24 @@ class HealthCheckTest {
   @Test
   void a_service_that_is_healthy_from_the_start_is_reported_once() {
     begin();
-    pass(1, true);
+    advance(1, true);
     assertThat(reported).isEmpty();
-    pass(9, true);
+    advance(9, true);
     assertThat(reported).containsExactly(true);
   }
 
   @Test
   void three_consecutive_failures_or_two_successes_change_the_status() {
     begin();
-    pass(2, false);
-    pass(1, true);
-    pass(2, false);
+    advance(2, false);
+    advance(1, true);
+    advance(2, false);
     assertThat(reported).doesNotContain(false);
-    pass(1, false);
+    advance(1, false);
     assertThat(reported).endsWith(false);
-    pass(1, true);
+    advance(1, true);
     assertThat(reported).endsWith(false);
-    pass(1, true);
+    advance(1, true);
     assertThat(reported).endsWith(true);
   }
 
@@ -88,17 +88,17 @@ class HealthCheckTest {
   void hanging_checks_fail_without_piling_up_and_their_late_results_are_ignored() {
     hangs = true;
     begin();
-    pass(12, true); // Two intervals and two timeouts.
+    advance(12, true); // Two intervals and two timeouts.
     assertThat(reported).isEmpty();
-    pass(1, true);
+    advance(1, true);
     assertThat(reported).containsExactly(false);
-    pass(3_600, true);
+    advance(3_600, true);
     assertThat(stuck).hasSize(2);
 
     hangs = false;
     stuck.forEach(Runnable::run);
     assertThat(reported).containsExactly(false);
-    pass(2, true);
+    advance(2, true);
     assertThat(reported).containsExactly(false, true);
   }
 
@@ -106,9 +106,9 @@ class HealthCheckTest {
   void one_check_that_never_returns_does_not_stop_later_ones() {
     hangs = true;
     begin();
-    pass(1, true);
+    advance(1, true);
     hangs = false;
-    pass(60, true);
+    advance(60, true);
     assertThat(reported).containsExactly(true);
   }
 
@@ -147,7 +147,7 @@ class HealthCheckTest {
         () -> {
           throw new NoClassDefFoundError("Driver");
         });
-    pass(3, true);
+    advance(3, true);
     assertThat(reported).containsExactly(false);
   }
 

@@ -32,10 +32,10 @@ final class HeartbeatTest {
   @Test
   void a_registration_keeps_its_stream_and_repairs_its_key() {
     registry.register(Instance.of("orders", "10.0.0.1"));
-    world.pass(QUIET);
+    world.advance(QUIET);
     assertThat(streams()).isEqualTo(1);
     world.delete("quorate/v1/services/orders/10.0.0.1");
-    world.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     assertThat(world.all("quorate/v1/services/")).hasSize(1);
   }
 
@@ -44,7 +44,7 @@ final class HeartbeatTest {
     HeldLock held = registry.lock("jobs").join();
     CompletableFuture<HeldLock> waiting = registry.lock("jobs");
     world.compact();
-    world.pass(QUIET);
+    world.advance(QUIET);
     assertThat(streams()).isEqualTo(1);
     held.close();
     assertThat(waiting).isCompleted();
@@ -53,7 +53,7 @@ final class HeartbeatTest {
   @Test
   void a_stream_without_watchers_is_closed_and_reopened_on_demand() {
     registry.lock("jobs").join().close();
-    world.pass(QUIET);
+    world.advance(QUIET);
     assertThat(streams()).isEqualTo(1);
     ServiceView view = registry.view("orders");
     world.put("quorate/v1/services/orders/x", "{\"host\":\"h\"}");
@@ -63,17 +63,17 @@ final class HeartbeatTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void a_hanging_member_is_noticed_within_the_silence_whenever_it_stops(boolean hasLease) {
+  void a_hanging_member_is_always_detected_within_the_liveness_timeout(boolean hasLease) {
     if (hasLease) {
       registry.register(Instance.of("stock", "10.0.0.1"));
     }
     ServiceView view = registry.view("orders");
     for (int millis = 0; millis <= 7_000; millis += 170) {
       world.await(() -> assertThat(view.current().freshness()).isInstanceOf(Freshness.Live.class));
-      world.pass(Duration.ofMillis(millis));
+      world.advance(Duration.ofMillis(millis));
       world.put("quorate/v1/services/orders/x", "{\"host\":\"h\"}");
       world.suspend();
-      world.pass(world.config().silence());
+      world.advance(world.config().silence());
       assertThat(view.current().freshness())
           .as("after %d ms", millis)
           .isInstanceOf(Freshness.Stale.class);

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
-/** The etcd that is installed on this machine. */
+/**
+ * Runs the etcd that is installed on this machine as a child process.
+ */
 final class InstalledEtcd implements AutoCloseable {
   private final Path directory;
   private final int port = Ports.reserve();
@@ -29,9 +31,8 @@ final class InstalledEtcd implements AutoCloseable {
   }
 
   /**
-   * With TLS, {@link #channel} is of no use.
-   *
-   * @param flags besides those that say where it is
+   * Starts etcd. {@link #channel} uses plaintext, so it does not work with {@code https}.
+   * @param flags the flags in addition to the data directory and the URLs
    */
   InstalledEtcd(Path directory, String scheme, List<String> flags) throws IOException {
     this.scheme = scheme;
@@ -54,7 +55,9 @@ final class InstalledEtcd implements AutoCloseable {
         .start();
   }
 
-  /** Where clients reach it. */
+  /**
+   * Returns the client URL.
+   */
   String url() {
     return scheme + "://127.0.0.1:" + port;
   }
@@ -79,7 +82,9 @@ final class InstalledEtcd implements AutoCloseable {
     process.close();
   }
 
-  /** Sends it a signal, by name. */
+  /**
+   * Sends a signal such as {@code STOP} to the process.
+   */
   void signal(String name) {
     try {
       process.signal(name);
@@ -88,7 +93,9 @@ final class InstalledEtcd implements AutoCloseable {
     }
   }
 
-  /** While it is not running. */
+  /**
+   * Deletes the data directory. etcd must be stopped.
+   */
   void deleteData() {
     try {
       WorkDirectory.delete(directory.resolve("data"));
@@ -97,7 +104,9 @@ final class InstalledEtcd implements AutoCloseable {
     }
   }
 
-  /** Starts it again with its data. */
+  /**
+   * Restarts etcd with its data.
+   */
   void restart() throws IOException {
     process = serve();
   }

@@ -1,6 +1,6 @@
 package io.quorate.registry;
 
-import static io.quorate.registry.JetcdAddressTest.PATIENT;
+import static io.quorate.registry.JetcdAddressTest.LONG_TIMEOUTS;
 import static io.quorate.registry.JetcdAddressTest.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,7 +55,7 @@ class InstalledJetcdTest {
       createUsers(builder.copy());
       builder.user(bytes("shop")).password(bytes("sécret")).namespace(bytes("/shop/"));
 
-      try (Registry registry = Registry.connect(JetcdAddress.of(builder), PATIENT);
+      try (Registry registry = Registry.connect(JetcdAddress.of(builder), LONG_TIMEOUTS);
           Client client = builder.build()) {
         ServiceView orders = registry.view("orders");
         orders.first().join();

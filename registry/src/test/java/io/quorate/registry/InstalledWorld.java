@@ -17,9 +17,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
-/** The installed etcd, real time, and a proxy before each registry that makes the faults. */
+/**
+ * Runs scenarios against the installed etcd in real time, with a fault-injecting proxy per registry.
+ */
 final class InstalledWorld extends World {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   private final InstalledEtcd etcd;
   private final List<Proxy> proxies = new ArrayList<>();
@@ -38,7 +40,9 @@ final class InstalledWorld extends World {
     }
   }
 
-  /** All times are long enough for a machine that stands still for seconds. */
+  /**
+   * The timeouts tolerate a machine that stalls for several seconds.
+   */
   @Override
   RegistryConfig config() {
     return RegistryConfig.defaults()
@@ -60,7 +64,7 @@ final class InstalledWorld extends World {
         List.of(),
         List.of(proxy.channel()),
         null,
-        new Registry.Surroundings(
+        new Registry.Environment(
             timers,
             Ticker.system(),
             () -> wallClock(Instant.now()),
@@ -74,9 +78,11 @@ final class InstalledWorld extends World {
     return System.nanoTime();
   }
 
-  /** That a lease ends, or does not, shows only in real time. */
+  /**
+   * Waits in real time, because the clock of a real etcd cannot be advanced.
+   */
   @Override
-  void pass(Duration by) {
+  void advance(Duration by) {
     long end = nanos() + by.toNanos();
     for (long left = by.toNanos(); left > 0; left = end - nanos()) {
       LockSupport.parkNanos(left);
@@ -86,7 +92,7 @@ final class InstalledWorld extends World {
   @Override
   void await(Runnable assertion) {
     Await.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
         .untilAsserted(assertion::run);
   }

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(300)
 class JetcdAddressTest {
-  static final RegistryConfig PATIENT = RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
+  static final RegistryConfig LONG_TIMEOUTS = RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
 
   static ByteSequence bytes(String text) {
     return ByteSequence.from(text, UTF_8);
@@ -174,7 +174,7 @@ class JetcdAddressTest {
               .authInterceptors(attaching("x-d"));
       EtcdAddress address = JetcdAddress.of(builder);
       builder.header("x-later", "yes").authority("later.example");
-      try (Registry registry = Registry.connect(address, PATIENT)) {
+      try (Registry registry = Registry.connect(address, LONG_TIMEOUTS)) {
         assertThat(registry.services().join()).isEmpty();
       }
       recorder.disconnected.await();

@@ -80,7 +80,7 @@ abstract class LayoutScenarios {
   }
 
   @Test
-  void endpoints_are_discovered_and_registered_beside_the_own_layout() {
+  void the_endpoints_layout_works_alongside_the_native_layout() {
     Registry go = registry.withLayout(ServiceLayout.endpoints("foo/bar"));
     world.put("foo/bar/user.rpc/e1", "{\"Op\":0,\"Addr\":\"a:1\",\"Metadata\":null}");
     world.put("foo/bar/user.rpc/v2/e1", "{\"Op\":0,\"Addr\":\"b:1\",\"Metadata\":null}");
@@ -104,13 +104,13 @@ abstract class LayoutScenarios {
       registration.update(now -> now.status(Instance.Status.SERVING));
       awaitKeys(1);
       assertThat(world.all(KEYS).getFirst().getValue().toStringUtf8()).isEqualTo("10.0.0.1:8080");
-      world.pass(Duration.ofMillis(300));
+      world.advance(Duration.ofMillis(300));
       if (round == 1) {
-        faults.loseAnswer(KVGrpc.getTxnMethod());
+        faults.loseResponse(KVGrpc.getTxnMethod());
       }
       registration.update(now -> now.status(Instance.Status.DRAINING));
       awaitKeys(0);
-      world.pass(Duration.ofSeconds(1));
+      world.advance(Duration.ofSeconds(1));
       assertThat(world.all(KEYS)).isEmpty();
     }
     assertThat(events).isEmpty();
@@ -118,7 +118,7 @@ abstract class LayoutScenarios {
 
   @Test
   void a_lost_key_or_lease_is_restored() {
-    faults.loseAnswer(KVGrpc.getTxnMethod());
+    faults.loseResponse(KVGrpc.getTxnMethod());
     Registration registration = register(goZero, USER);
     KeyValue first = world.all(KEYS).getFirst();
     assertThat(first.getVersion()).isEqualTo(1);
@@ -157,7 +157,7 @@ abstract class LayoutScenarios {
   }
 
   @Test
-  void what_a_layout_cannot_express_is_rejected_before_anything_is_written() {
+  void operations_that_a_layout_does_not_support_are_rejected_without_writing() {
     assertThatThrownBy(() -> goZero.register(Instance.of("user.rpc", "h").port("http", 80)))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> goZero.drain("user.rpc", "7"))

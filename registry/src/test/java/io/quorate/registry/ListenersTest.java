@@ -10,35 +10,35 @@ import org.junit.jupiter.api.Test;
 
 class ListenersTest {
   @Test
-  void a_slow_listener_gets_the_latest_state_alone() {
+  void a_slow_listener_gets_only_the_latest_state() {
     Deque<Runnable> tasks = new ArrayDeque<>();
     Listeners<Integer> listeners = new Listeners<>(tasks::add);
-    List<Integer> told = new ArrayList<>();
-    listeners.add(Runnable::run, told::add, () -> 0);
+    List<Integer> received = new ArrayList<>();
+    listeners.add(Runnable::run, received::add, () -> 0);
     for (int i = 1; i <= 10_000; i++) {
-      listeners.tell(i);
+      listeners.dispatch(i);
       assertThat(tasks).hasSize(1);
     }
     tasks.remove().run();
-    assertThat(told).containsExactly(10_000);
+    assertThat(received).containsExactly(10_000);
     assertThat(tasks).isEmpty();
   }
 
   @Test
-  void a_listener_that_fails_is_called_again_whatever_it_threw() {
+  void a_listener_is_called_again_even_after_it_throws_an_error() {
     Deque<Runnable> tasks = new ArrayDeque<>();
     Listeners<Integer> listeners = new Listeners<>(tasks::add);
-    List<Integer> told = new ArrayList<>();
+    List<Integer> received = new ArrayList<>();
     listeners.add(
         Runnable::run,
         state -> {
-          told.add(state);
+          received.add(state);
           throw new AssertionError("of a user");
         },
         () -> 0);
     tasks.remove().run();
-    listeners.tell(1);
+    listeners.dispatch(1);
     tasks.remove().run();
-    assertThat(told).containsExactly(0, 1);
+    assertThat(received).containsExactly(0, 1);
   }
 }

@@ -15,14 +15,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Many random histories of those who want one lock, while they lose etcd and etcd stops. */
+/**
+ * Checks mutual exclusion and fencing in random histories with network faults and etcd outages.
+ */
 @Tag("long")
 class LockHistoryTest {
   private static final int SEEDS = 300;
   private static final int STEPS = 600;
   private static final Duration STEP = Duration.ofMillis(100);
 
-  /** One who takes the lock, writes under it and releases it, or does not come to that. */
+  /**
+   * A process that repeatedly requests the lock, writes under it and releases it.
+   */
   private static final class Contender {
     final Faults faults = new Faults();
     final Registry registry;
@@ -53,7 +57,7 @@ class LockHistoryTest {
       lock.join().close();
       contender.lock = null;
     } else {
-      // Also when it has lost the lock long ago.
+      // Write even if the lock was lost long ago: fencing must reject that.
       long token = lock.join().token();
       var unused =
           lock.join()
@@ -83,7 +87,7 @@ class LockHistoryTest {
 
   @Test
   @Timeout(300)
-  void no_two_hold_a_lock_and_no_write_has_an_older_token_than_one_before() {
+  void a_lock_has_at_most_one_holder_and_accepted_tokens_never_decrease() {
     AtomicInteger writes = new AtomicInteger();
     Seeds.check(SEEDS, random -> writes.addAndGet(run(random)));
     assertThat(writes).hasValueGreaterThan(SEEDS * 10);
@@ -97,7 +101,8 @@ class LockHistoryTest {
       all.add(new Contender(world));
     }
     List<Written> history = new ArrayList<>();
-    // A revoked lease ends a lock before its owner can know; the tokens still hold.
+    // Revoking a lease frees the lock before its holder can notice, so such runs check only the
+    // order of fencing tokens.
     boolean isRevoking = random.chance(0.5);
     for (int step = 0; step < STEPS; step++) {
       Contender one = all.get(random.below(all.size()));
@@ -106,7 +111,7 @@ class LockHistoryTest {
       } else {
         act(one, random, history);
       }
-      world.pass(STEP);
+      world.advance(STEP);
       if (!isRevoking) {
         assertThat(all.stream().filter(Contender::isHolding))
             .as("step %d", step)
@@ -116,10 +121,10 @@ class LockHistoryTest {
     history.sort(Comparator.comparingLong(Written::revision));
     assertThat(history.stream().map(Written::token)).isSorted();
 
-    // Without faults and without those before, the lock is free again.
+    // Liveness: once faults are healed and all contenders are closed, the lock can be acquired.
     world.restart();
     all.forEach(each -> each.faults.network = () -> Runnable::run);
-    world.pass(world.ttl());
+    world.advance(world.ttl());
     all.forEach(each -> each.registry.close());
     Registry last = world.registry(new Faults());
     CompletableFuture<HeldLock> free = last.lock("jobs");

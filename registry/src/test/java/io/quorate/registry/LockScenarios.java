@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Locks and elections, and what can happen to those who hold and want them. */
+/**
+ * Tests locks and elections, including failures of holders, waiters and etcd.
+ */
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 abstract class LockScenarios {
@@ -57,7 +59,9 @@ abstract class LockScenarios {
     return future.join();
   }
 
-  /** One who waits, and whose key is there. */
+  /**
+   * Requests the lock, and returns once the waiter's key exists in etcd.
+   */
   private CompletableFuture<HeldLock> queue(Registry registry) {
     int before = world.all(KEYS).size();
     CompletableFuture<HeldLock> waiting = registry.lock("jobs");
@@ -65,7 +69,9 @@ abstract class LockScenarios {
     return waiting;
   }
 
-  /** One that waits for late answers, and asks for the next lease at once. */
+  /**
+   * Returns a registry that tolerates delayed responses and replaces a lost lease immediately.
+   */
   private Registry patient(Faults faults) {
     return world.registry(
         faults, world.config().timeout(Duration.ofMinutes(1)).spread(Duration.ZERO));
@@ -84,10 +90,10 @@ abstract class LockScenarios {
   }
 
   @Test
-  void one_owns_a_lock_and_its_token_grows() {
+  void a_lock_is_exclusive_and_its_fencing_token_increases() {
     HeldLock held = await(one.lock("jobs"));
     CompletableFuture<HeldLock> waiting = queue(other);
-    world.pass(world.ttl().plusSeconds(2));
+    world.advance(world.ttl().plusSeconds(2));
     assertThat(waiting).isNotDone();
     assertThat(held.isHeld()).isTrue();
     await(held.put("state", new byte[] {1}));
@@ -99,7 +105,7 @@ abstract class LockScenarios {
   }
 
   @Test
-  void a_try_lock_takes_a_free_lock_and_leaves_a_held_one() throws Exception {
+  void a_try_lock_acquires_a_free_lock_but_not_a_held_one() throws Exception {
     for (Duration wait : List.of(Duration.ZERO, Duration.ofSeconds(-1))) {
       HeldLock held = one.lock("jobs", wait).orElseThrow();
       assertThat(other.lock("jobs", wait)).isEmpty();
@@ -112,7 +118,7 @@ abstract class LockScenarios {
   void a_wait_that_is_shorter_than_a_round_trip_takes_a_free_lock() {
     first.hold(KVGrpc.getTxnMethod());
     CompletableFuture<HeldLock> lock = one.lockWithin("jobs", Duration.ofNanos(1));
-    world.pass(Duration.ofMillis(200));
+    world.advance(Duration.ofMillis(200));
     assertThat(lock).isNotDone();
     first.deliverAll();
     assertThat(await(lock).isHeld()).isTrue();
@@ -127,7 +133,7 @@ abstract class LockScenarios {
     held.close();
     first.network = () -> Runnable::run;
     CompletableFuture<HeldLock> next = one.lockWithin("jobs", Duration.ZERO);
-    world.pass(Duration.ofMillis(200));
+    world.advance(Duration.ofMillis(200));
     while (!delayed.isEmpty()) {
       delayed.removeFirst().run();
     }
@@ -135,7 +141,7 @@ abstract class LockScenarios {
   }
 
   @Test
-  void a_limited_wait_ends_with_the_lock_or_without_a_key() {
+  void a_timed_wait_either_acquires_the_lock_or_leaves_no_key() {
     HeldLock held = await(one.lock("jobs"));
     CompletableFuture<HeldLock> brief = other.lockWithin("jobs", Duration.ofMillis(300));
     world.await(() -> assertThat(brief).isCancelled());
@@ -162,7 +168,7 @@ abstract class LockScenarios {
     assertUnavailable(other.lockWithin("jobs", Duration.ofMillis(100)));
     first.heal();
     second.heal();
-    // The failures from before are not held against the next attempt.
+    // Earlier failures must not make the next attempt fail.
     assertThat(await(one.lockWithin("jobs", Duration.ofSeconds(30))).isHeld()).isTrue();
   }
 
@@ -171,7 +177,7 @@ abstract class LockScenarios {
     assumeTrue(kind == World.Kind.VIRTUAL);
     await(one.lock("jobs"));
     CompletableFuture<HeldLock> waiting = other.lockWithin("jobs", Duration.ofSeconds(2));
-    world.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     second.kill();
     assertUnavailable(waiting);
   }
@@ -194,7 +200,7 @@ abstract class LockScenarios {
   }
 
   @Test
-  void any_text_names_a_lock_of_its_own() throws Exception {
+  void names_with_special_characters_identify_distinct_locks() throws Exception {
     for (String name : List.of("order:42/a", "order:42%2Fa", "order:42", "订单 42", "/")) {
       assertThat(one.lock(name, Duration.ZERO)).as(name).isPresent();
       assertThat(other.lock(name, Duration.ZERO)).as(name).isEmpty();
@@ -208,22 +214,24 @@ abstract class LockScenarios {
     assertThatThrownBy(() -> one.election("")).hasMessageStartingWith("election: ''");
   }
 
-  /** Its lease lives from when etcd has given it, not from when it was first asked for. */
+  /**
+   * The lease's TTL counts from the grant that succeeded, not from the first attempt.
+   */
   @Test
-  void a_lock_that_was_asked_for_while_etcd_was_away_is_held() {
+  void a_lock_requested_during_an_outage_is_acquired_and_kept_afterwards() {
     world.kill();
-    CompletableFuture<HeldLock> asked = one.lock("jobs");
-    world.pass(world.ttl().minusSeconds(1));
-    assertThat(asked).isNotDone();
+    CompletableFuture<HeldLock> requested = one.lock("jobs");
+    world.advance(world.ttl().minusSeconds(1));
+    assertThat(requested).isNotDone();
     world.restart();
-    HeldLock held = await(asked);
-    world.pass(world.ttl());
+    HeldLock held = await(requested);
+    world.advance(world.ttl());
     assertThat(held.isHeld()).isTrue();
     assertThat(held.lost()).isNotDone();
   }
 
   @Test
-  void a_waiter_that_gives_up_never_owns_the_lock() {
+  void a_cancelled_waiter_never_acquires_the_lock() {
     HeldLock held = await(one.lock("jobs"));
     queue(other).cancel(false);
     world.await(() -> assertThat(world.all(KEYS)).hasSize(1));
@@ -231,16 +239,16 @@ abstract class LockScenarios {
     world.await(() -> assertThat(world.all(KEYS)).isEmpty());
 
     long before = second.count(KVGrpc.getTxnMethod());
-    second.loseAnswer(KVGrpc.getTxnMethod());
-    CompletableFuture<HeldLock> unanswered = other.lock("jobs");
+    second.loseResponse(KVGrpc.getTxnMethod());
+    CompletableFuture<HeldLock> responseLost = other.lock("jobs");
     world.await(() -> assertThat(second.count(KVGrpc.getTxnMethod())).isGreaterThan(before));
-    unanswered.cancel(false);
+    responseLost.cancel(false);
     world.await(() -> assertThat(world.all(KEYS)).isEmpty());
     assertThat(await(one.lock("jobs")).isHeld()).isTrue();
   }
 
   @Test
-  void the_lock_of_a_dead_owner_passes_on_and_its_writes_fail() {
+  void an_unreachable_holder_loses_the_lock_and_its_writes_fail() {
     HeldLock held = await(one.lock("jobs"));
     CompletableFuture<HeldLock> waiting = queue(other);
     first.suspend();
@@ -251,7 +259,7 @@ abstract class LockScenarios {
   }
 
   @Test
-  void a_waiter_whose_lease_has_ended_stands_at_the_end() {
+  void a_waiter_whose_lease_expired_rejoins_at_the_back_of_the_queue() {
     HeldLock held = await(one.lock("jobs"));
     CompletableFuture<HeldLock> waiting = queue(other);
     second.kill();
@@ -266,58 +274,62 @@ abstract class LockScenarios {
     assertThat(await(waiting).token()).isGreaterThan(next.token());
   }
 
-  /** An answer about a key says nothing about the next one, which has another token. */
+  /**
+   * A response about a deleted key must not apply to its replacement, which has another token.
+   */
   @Test
-  void a_late_answer_about_a_key_that_is_gone_gives_no_lock() {
+  void a_stale_response_about_a_deleted_key_does_not_grant_the_lock() {
     assumeTrue(kind == World.Kind.VIRTUAL);
     Faults faults = new Faults();
     Registry late = patient(faults);
     HeldLock another = await(late.lock("another"));
     faults.hold(KVGrpc.getTxnMethod());
     CompletableFuture<HeldLock> lock = late.lock("jobs");
-    world.pass(Duration.ofMillis(100));
-    faults.deliver(); // The key is there; now it looks for one before.
-    world.pass(Duration.ofMillis(100));
+    world.advance(Duration.ofMillis(100));
+    faults.deliver(); // The key is created; the lookup of its predecessor is held next.
+    world.advance(Duration.ofMillis(100));
     OutageHistoryTest.revokeAll(world);
     world.await(() -> assertThat(another.lost()).isDone());
-    world.await(() -> assertThat(world.all(KEYS)).hasSize(1)); // Under the next lease.
+    world.await(() -> assertThat(world.all(KEYS)).hasSize(1)); // Recreated with a new lease.
     faults.deliver();
-    world.pass(Duration.ofMillis(100));
+    world.advance(Duration.ofMillis(100));
     assertThat(lock).isNotDone();
     faults.deliverAll();
     assertThat(await(lock).token()).isEqualTo(world.all(KEYS).getFirst().getCreateRevision());
     late.close();
   }
 
-  /** Who waits, and has lost its own key, learns nothing from the end of the one before. */
+  /**
+   * The deletion of its predecessor must not grant the lock to a waiter that has lost its own key.
+   */
   @Test
-  void a_release_gives_no_lock_to_one_whose_key_is_gone() {
+  void a_release_does_not_grant_the_lock_to_a_waiter_whose_key_was_deleted() {
     assumeTrue(kind == World.Kind.VIRTUAL);
     HeldLock held = await(one.lock("jobs"));
     Faults faults = new Faults();
     Registry late = patient(faults);
     CompletableFuture<HeldLock> waiting = queue(late);
-    world.pass(Duration.ofMillis(100)); // It watches the key before its own.
+    world.advance(Duration.ofMillis(100)); // The waiter now watches its predecessor.
     faults.hold(KVGrpc.getTxnMethod());
     OutageHistoryTest.revoke(world, newest().getLease());
-    world.await(() -> assertThat(world.all(KEYS)).hasSize(2)); // Under the next lease.
+    world.await(() -> assertThat(world.all(KEYS)).hasSize(2)); // Recreated with a new lease.
     OutageHistoryTest.revoke(world, newest().getLease());
 
     held.close();
-    world.pass(Duration.ofMillis(100));
+    world.advance(Duration.ofMillis(100));
     faults.deliverAll();
     assertThat(await(waiting).token()).isEqualTo(world.all(KEYS).getFirst().getCreateRevision());
     late.close();
   }
 
   @Test
-  void a_release_wakes_one() {
+  void a_release_wakes_exactly_one_waiter() {
     List<CompletableFuture<HeldLock>> waiting = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       waiting.add(other.lock("jobs"));
     }
     world.await(() -> assertThat(world.all(KEYS)).hasSize(100));
-    // Each has written its key, and looked once for the one before.
+    // Each waiter has created its key and looked up its predecessor once.
     world.await(() -> assertThat(second.count(KVGrpc.getTxnMethod())).isGreaterThanOrEqualTo(200));
     long token = 0;
     for (int released = 1; released <= 100; released++) {
@@ -329,13 +341,13 @@ abstract class LockScenarios {
       waiting.removeIf(CompletableFuture::isDone);
       held.close();
     }
-    if (kind == World.Kind.VIRTUAL) { // A busy machine repeats requests.
+    if (kind == World.Kind.VIRTUAL) { // In real time, retries could add requests.
       assertThat(second.count(KVGrpc.getTxnMethod())).isEqualTo(299);
     }
   }
 
   @Test
-  void the_owner_is_told_before_anybody_else_can_own_the_lock() {
+  void the_holder_is_notified_of_the_loss_before_the_next_waiter_acquires_the_lock() {
     HeldLock held = await(one.lock("jobs"));
     CompletableFuture<HeldLock> waiting = queue(other);
     List<String> order = new CopyOnWriteArrayList<>();
@@ -347,7 +359,7 @@ abstract class LockScenarios {
   }
 
   @Test
-  void each_view_of_an_election_begins_with_the_present_leader() {
+  void a_new_election_view_starts_with_the_current_leader() {
     HeldLock leader = await(one.campaign("scheduler", "one"));
     for (int i = 0; i < 3; i++) {
       List<Optional<ElectionView.Leader>> seen = new CopyOnWriteArrayList<>();
@@ -367,14 +379,14 @@ abstract class LockScenarios {
     CompletableFuture<HeldLock> waiting = queue(other);
     first.kill();
     held.close();
-    world.pass(Duration.ofMillis(500));
+    world.advance(Duration.ofMillis(500));
     assertThat(waiting).isNotDone();
     first.heal();
     await(waiting);
   }
 
   @Test
-  void a_registry_that_is_closed_holds_and_awaits_no_lock() {
+  void closing_a_registry_releases_its_locks_and_fails_its_waiters() {
     HeldLock held = await(one.lock("jobs"));
     CompletableFuture<HeldLock> waiting = queue(other);
     other.close();
@@ -385,7 +397,7 @@ abstract class LockScenarios {
   }
 
   @Test
-  void an_election_shows_its_leaders() {
+  void an_election_view_reports_each_change_of_leader() {
     ElectionView election = one.election("scheduler");
     List<Optional<String>> leaders = new CopyOnWriteArrayList<>();
     election.onChange(leader -> leaders.add(leader.map(ElectionView.Leader::value)));

@@ -6,20 +6,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Registries on a cluster of three members that lose each other. */
+/**
+ * Tests failover between the members of a partitioned three-member etcd cluster.
+ */
 @Timeout(300)
 @Tag("repeat")
 class MembersTest {
 
   @Test
-  void a_view_leaves_a_member_that_is_cut_off() throws Exception {
+  void a_view_fails_over_from_a_partitioned_member() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(3)) {
       int follower = cluster.leader() % 3 + 1;
       int other = follower % 3 + 1;
       RegistryConfig config = RegistryConfig.defaults().silence(Duration.ofSeconds(1));
-      EtcdAddress itsFirst =
+      EtcdAddress followerFirst =
           EtcdAddress.of(cluster.endpoints().get(follower - 1), cluster.endpoints().get(other - 1));
-      try (Registry clients = Registry.connect(itsFirst, config);
+      try (Registry clients = Registry.connect(followerFirst, config);
           Registry servers =
               Registry.connect(EtcdAddress.of(cluster.endpoints().get(other - 1)), config)) {
         ServiceView view = clients.view("orders");
@@ -30,7 +32,7 @@ class MembersTest {
             cluster.cut(follower, (follower + 1) % 3 + 1);
           }
         }
-        // A pause longer than the silence makes the view stale for a moment.
+        // A JVM pause longer than the watch's liveness timeout makes the view briefly stale.
         view.when(
                 seen -> seen.instances().size() == 50 && seen.freshness() instanceof Freshness.Live)
             .join();

@@ -44,9 +44,11 @@ class MetricsTest {
     telemetry.close();
   }
 
-  /** All figures by name and state, without the prefix. */
-  private Map<String, Double> figures() {
-    Map<String, Double> figures = new TreeMap<>();
+  /**
+   * Returns all metric values, keyed by unprefixed name and state attribute.
+   */
+  private Map<String, Double> values() {
+    Map<String, Double> values = new TreeMap<>();
     for (MetricData metric : reader.collectAllMetrics()) {
       String name = metric.getName().replace("quorate.registry.", "");
       AttributeKey<String> state = AttributeKey.stringKey("quorate.registry.state");
@@ -55,27 +57,27 @@ class MetricsTest {
           .getPoints()
           .forEach(
               point ->
-                  figures.put(
+                  values.put(
                       name + " " + point.getAttributes().get(state), (double) point.getValue()));
-      metric.getDoubleGaugeData().getPoints().forEach(point -> figures.put(name, point.getValue()));
+      metric.getDoubleGaugeData().getPoints().forEach(point -> values.put(name, point.getValue()));
       metric
           .getLongSumData()
           .getPoints()
-          .forEach(point -> figures.merge(name, (double) point.getValue(), Double::sum));
+          .forEach(point -> values.merge(name, (double) point.getValue(), Double::sum));
       metric
           .getHistogramData()
           .getPoints()
-          .forEach(point -> figures.put(name, (double) point.getCount()));
+          .forEach(point -> values.put(name, (double) point.getCount()));
     }
-    return figures;
+    return values;
   }
 
   @Test
-  void metrics_tell_what_is_registered_and_how_current_views_are() {
+  void metrics_report_registrations_instances_and_staleness() {
     registry.register(Instance.of("orders", "10.0.0.1"));
     registry.register(Instance.of("orders", "10.0.0.2").status(Instance.Status.DRAINING));
     registry.view("orders");
-    assertThat(figures())
+    assertThat(values())
         .containsEntry("registrations published", 2.0)
         .containsEntry("registrations missing", 0.0)
         .containsEntry("instances serving", 1.0)
@@ -84,27 +86,27 @@ class MetricsTest {
         .doesNotContainKey("registration.losses");
 
     faults.kill();
-    world.pass(Duration.ofSeconds(20));
-    assertThat(figures().get("staleness")).isBetween(19.0, 21.0);
+    world.advance(Duration.ofSeconds(20));
+    assertThat(values().get("staleness")).isBetween(19.0, 21.0);
     faults.heal();
-    world.pass(Duration.ofSeconds(20));
-    assertThat(figures())
+    world.advance(Duration.ofSeconds(20));
+    assertThat(values())
         .containsEntry("staleness", 0.0)
         .containsEntry("registration.losses", 2.0)
         .containsEntry("registrations published", 2.0);
   }
 
   @Test
-  void metrics_tell_how_long_locks_are_waited_for_and_which_are_lost() {
+  void metrics_report_lock_waits_and_losses() {
     HeldLock held = registry.lock("jobs").join();
     assertThat(held.isHeld()).isTrue();
     faults.suspend();
-    world.pass(world.ttl().plusSeconds(1));
-    assertThat(figures()).containsEntry("lock.wait", 1.0).containsEntry("lock.losses", 1.0);
+    world.advance(world.ttl().plusSeconds(1));
+    assertThat(values()).containsEntry("lock.wait", 1.0).containsEntry("lock.losses", 1.0);
   }
 
   @Test
-  void operations_within_a_span_have_one_of_their_own() {
+  void operations_are_traced_only_as_children_of_an_active_span() {
     registry.lock("unseen").join().close();
     assertThat(spans.getFinishedSpanItems()).isEmpty();
     Span request = telemetry.getTracer("test").spanBuilder("request").startSpan();

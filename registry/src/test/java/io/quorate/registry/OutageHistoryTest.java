@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Many random outages: whatever has happened, all instances are found in the end. */
+/**
+ * Checks that registrations and views converge after random sequences of faults.
+ */
 @Tag("long")
 class OutageHistoryTest {
   private static final int SEEDS = 300;
@@ -27,7 +29,9 @@ class OutageHistoryTest {
   private static final Duration STEP = Duration.ofMillis(200);
   private static final String KEYS = "quorate/v1/services/orders/";
 
-  /** A way to etcd and back; each call has a delay of its own. */
+  /**
+   * Returns a network link for one call, which delays its messages by a random, fixed time.
+   */
   static Executor slow(VirtualWorld world, SeededRandom random) {
     Duration delay = Duration.ofMillis(random.below(4_000));
     return message -> world.time.after(delay, message);
@@ -84,7 +88,7 @@ class OutageHistoryTest {
       } else if (next < 6) {
         fault(world, faults.get(random.below(faults.size())), random);
       }
-      world.pass(STEP);
+      world.advance(STEP);
     }
     faults.forEach(each -> each.network = () -> Runnable::run);
     world.restart();
@@ -102,7 +106,7 @@ class OutageHistoryTest {
 
   @Test
   @Timeout(300)
-  void whatever_happens_all_instances_are_found_in_the_end() {
+  void all_instances_are_eventually_discovered_after_random_faults() {
     Seeds.check(SEEDS, OutageHistoryTest::run);
   }
 }

@@ -21,7 +21,9 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** Stands between a client and a member of etcd, passes all calls on, and makes faults. */
+/**
+ * A gRPC proxy that forwards all calls to an etcd member and injects {@link Faults}.
+ */
 final class Proxy implements AutoCloseable {
   private final Channel member;
   private final Server server;
@@ -45,7 +47,9 @@ final class Proxy implements AutoCloseable {
             .build();
   }
 
-  /** For the client. */
+  /**
+   * Returns the client's channel to this proxy.
+   */
   Channel channel() {
     return channel;
   }
@@ -75,18 +79,18 @@ final class Proxy implements AutoCloseable {
               .setType(MethodDescriptor.MethodType.UNKNOWN)
               .build();
       return ServerMethodDefinition.create(
-          method, (call, headers) -> passOn(call, headers, method));
+          method, (call, headers) -> forward(call, headers, method));
     }
   }
 
-  private ServerCall.Listener<byte[]> passOn(
+  private ServerCall.Listener<byte[]> forward(
       ServerCall<byte[], byte[]> in, Metadata headers, MethodDescriptor<byte[], byte[]> method) {
     ClientCall<byte[], byte[]> out = member.newCall(method, CallOptions.DEFAULT);
     out.start(
         new ClientCall.Listener<>() {
           @Override
-          public void onHeaders(Metadata answer) {
-            in.sendHeaders(answer);
+          public void onHeaders(Metadata responseHeaders) {
+            in.sendHeaders(responseHeaders);
           }
 
           @Override

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** After an outage, etcd may have another history with revisions just as high. In virtual time. */
+/**
+ * Tests recovery when etcd has lost or resurrected data during an outage, even if its revision has not decreased. Runs in virtual time.
+ */
 final class ReconciliationTest {
   private static final String POOL = "quorate/v1/config/limits/pool";
 
@@ -48,7 +50,7 @@ final class ReconciliationTest {
   }
 
   @Test
-  void a_released_key_that_comes_back_is_deleted_and_owned_ones_stay() {
+  void a_resurrected_lock_key_is_deleted_and_owned_keys_are_kept() {
     registry.register(Instance.of("orders", "10.0.0.1"));
     HeldLock kept = registry.lock("kept").join();
     HeldLock released = registry.lock("job").join();
@@ -59,7 +61,7 @@ final class ReconciliationTest {
     world.kill();
     world.keys().put(PutRequest.newBuilder().setKey(key.getKey()).setLease(key.getLease()).build());
     world.restart();
-    world.pass(world.ttl());
+    world.advance(world.ttl());
 
     assertThat(world.all("quorate/v1/locks/job/")).isEmpty();
     assertThat(world.all("quorate/v1/services/")).hasSize(1).isEqualTo(instances);
@@ -67,7 +69,7 @@ final class ReconciliationTest {
   }
 
   @Test
-  void an_empty_etcd_leaves_the_disk_cache_but_a_deletion_does_not() {
+  void the_disk_cache_survives_data_loss_in_etcd_but_follows_a_deletion() {
     world.put(POOL, "10");
     ConfigView<Map<String, String>> view = registry.config("limits", entries -> entries);
     Path file = directory.resolve("config/limits.json");
@@ -91,7 +93,7 @@ final class ReconciliationTest {
     }
 
     faults.heal();
-    world.pass(world.ttl());
+    world.advance(world.ttl());
 
     assertThat(view.current().instances()).isEmpty();
   }
@@ -101,15 +103,15 @@ final class ReconciliationTest {
     registry.lock("first").join();
     faults.hold(KVGrpc.getTxnMethod());
     CompletableFuture<HeldLock> lock = registry.lock("job");
-    world.pass(world.config().timeout());
+    world.advance(world.config().timeout());
     faults.deliverAll();
     world.await(() -> assertThat(lock).isDone());
     KeyValue key = world.all("quorate/v1/locks/job/").getFirst();
     lock.join().close();
-    world.pass(Duration.ofMinutes(1));
+    world.advance(Duration.ofMinutes(1));
 
     world.keys().put(PutRequest.newBuilder().setKey(key.getKey()).setLease(key.getLease()).build());
-    world.pass(world.ttl());
+    world.advance(world.ttl());
 
     assertThat(world.all("quorate/v1/locks/job/")).isEmpty();
   }

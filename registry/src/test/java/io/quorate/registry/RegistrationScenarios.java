@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What can happen to an instance that is registered. */
+/**
+ * Tests registrations and their lease under outages, lost responses and conflicting ids.
+ */
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 abstract class RegistrationScenarios {
@@ -75,15 +77,15 @@ abstract class RegistrationScenarios {
     register(1);
     KeyValue before = key();
     world.kill();
-    world.pass(world.ttl().plusSeconds(1));
+    world.advance(world.ttl().plusSeconds(1));
     world.restart();
-    world.pass(world.ttl().plusSeconds(2));
+    world.advance(world.ttl().plusSeconds(2));
     assertThat(key()).isEqualTo(before);
     assertThat(events).isEmpty();
   }
 
   @Test
-  void an_instance_whose_lease_has_ended_comes_back() {
+  void an_instance_registers_again_after_its_lease_expires() {
     register(1);
     faults.kill();
     world.await(() -> assertThat(world.all(KEYS)).isEmpty());
@@ -94,7 +96,7 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void all_register_again_in_an_etcd_that_has_lost_its_data() {
+  void all_instances_register_again_after_etcd_loses_its_data() {
     for (int port = 1; port <= 3; port++) {
       register(port);
     }
@@ -111,14 +113,14 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void two_instances_with_one_id_do_not_fight() {
+  void two_instances_with_the_same_id_do_not_keep_overwriting_each_other() {
     register(1);
     Registry others = world.registry(new Faults());
     Registration other =
         others.register(Instance.of("orders", "10.0.0.1").port(Instance.GRPC, 1).zone("b"));
     world.await(() -> assertThat(events).hasSize(1));
     assertThat(events).first().isInstanceOf(RegistrationEvent.Replaced.class);
-    world.pass(world.ttl());
+    world.advance(world.ttl());
     assertThat(key().getVersion()).isEqualTo(2);
     other.close();
     world.await(() -> assertThat(events).hasSize(2));
@@ -126,9 +128,11 @@ abstract class RegistrationScenarios {
     others.close();
   }
 
-  /** It waits for the end of the other one; etcd forgets the history that it waits in. */
+  /**
+   * The replaced instance watches for the key's deletion, and a compaction cancels that watch.
+   */
   @Test
-  void a_replaced_instance_comes_back_although_etcd_was_compacted() {
+  void a_replaced_instance_registers_again_even_after_a_compaction() {
     register(1);
     Registry others = world.registry(new Faults());
     Registration other =
@@ -147,9 +151,9 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void an_instance_that_is_closed_is_gone_although_an_answer_was_lost() {
+  void deregistration_survives_a_lost_response_and_an_outage() {
     Registration registration = register(1);
-    faults.loseAnswer(KVGrpc.getTxnMethod());
+    faults.loseResponse(KVGrpc.getTxnMethod());
     CompletableFuture<Void> ended = registration.end();
     world.await(() -> assertThat(ended).isCompleted());
     assertThat(world.all(KEYS)).isEmpty();
@@ -163,7 +167,7 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void all_that_waits_ends_with_the_registry() {
+  void closing_the_registry_fails_all_pending_futures() {
     world.kill();
     Registration registration = registry.register(Instance.of("orders", "10.0.0.1"));
     ConfigView<String> limits = registry.config("limits", Object::toString);
@@ -176,50 +180,52 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void a_grant_without_an_answer_leaves_no_lease_behind() {
-    faults.loseAnswer(LeaseGrpc.getLeaseGrantMethod());
+  void a_lost_grant_response_does_not_leak_a_lease() {
+    faults.loseResponse(LeaseGrpc.getLeaseGrantMethod());
     register(1);
     assertThat(leases()).hasSize(1);
     assertThat(faults.count(LeaseGrpc.getLeaseGrantMethod())).isEqualTo(2);
   }
 
   @Test
-  void a_write_without_an_answer_is_recognised() {
-    faults.loseAnswer(KVGrpc.getTxnMethod());
+  void a_write_whose_response_was_lost_is_not_applied_twice() {
+    faults.loseResponse(KVGrpc.getTxnMethod());
     register(1);
     assertThat(key().getVersion()).isEqualTo(1);
   }
 
   @Test
-  void a_lease_is_renewed_three_times_in_its_time() {
+  void all_instances_share_one_lease_that_is_renewed_three_times_per_ttl() {
     for (int port = 1; port <= 50; port++) {
       register(port);
     }
     long before = faults.count(LeaseGrpc.getLeaseKeepAliveMethod());
     long begun = world.nanos();
-    world.pass(world.ttl().multipliedBy(2));
+    world.advance(world.ttl().multipliedBy(2));
     double periods = (double) (world.nanos() - begun) / world.ttl().toNanos();
     assertThat(faults.count(LeaseGrpc.getLeaseKeepAliveMethod()) - before)
         .isBetween(1L, (long) (3 * periods) + 1);
     assertThat(leases()).hasSize(1);
   }
 
-  /** A member that does not answer gets no second request. */
+  /**
+   * An unresponsive member gets no second renewal until the first has timed out.
+   */
   @Test
-  void one_renewal_is_in_flight() {
+  void at_most_one_renewal_is_in_flight() {
     long begun = world.nanos();
     register(1);
     long before = faults.count(LeaseGrpc.getLeaseKeepAliveMethod());
     faults.suspend();
-    world.pass(world.config().timeout().plus(world.ttl().dividedBy(3)).minusMillis(100));
+    world.advance(world.config().timeout().plus(world.ttl().dividedBy(3)).minusMillis(100));
     long renewals = faults.count(LeaseGrpc.getLeaseKeepAliveMethod()) - before;
-    // The next one may come when the time of the first is over.
+    // Each elapsed request timeout allows one more renewal.
     long sinceFirst = world.nanos() - begun - world.ttl().dividedBy(3).toNanos();
     assertThat(renewals).isLessThanOrEqualTo(1 + sinceFirst / world.config().timeout().toNanos());
   }
 
   @Test
-  void after_an_outage_not_all_register_at_once() {
+  void registrations_after_an_outage_are_spread_by_jitter() {
     RegistryConfig config = world.config().spread(Duration.ofSeconds(10));
     List<Registry> all = new ArrayList<>();
     List<Faults> connections = new ArrayList<>();
@@ -233,16 +239,16 @@ abstract class RegistrationScenarios {
       }
     }
     String keys = "quorate/v1/services/many/";
-    IntSupplier count = () -> world.all(keys).size(); // A message with all of them takes long.
+    IntSupplier count = () -> world.all(keys).size(); // Formatting 1,000 keys is slow.
     world.await(() -> assertThat(count.getAsInt()).isEqualTo(1_000));
     connections.forEach(Faults::kill);
-    // A change that waits to be written must not ask for a lease before its time.
+    // A pending update must not request a new lease before the jittered delay has passed.
     registrations.forEach(each -> each.update(instance -> instance.weight(1)));
     world.await(() -> assertThat(count.getAsInt()).isZero());
     long healed = world.nanos();
     connections.forEach(Faults::heal);
     world.await(() -> assertThat(count.getAsInt()).isPositive());
-    // On a real clock a busy machine can delay the first registration, or this thread's look at it.
+    // In real time, a busy machine can delay the first registration or its observation.
     long first = world instanceof VirtualWorld ? world.nanos() : healed;
     world.await(() -> assertThat(count.getAsInt()).isEqualTo(1_000));
     assertThat(Duration.ofNanos(world.nanos() - first)).isGreaterThan(Duration.ofSeconds(7));
@@ -250,13 +256,13 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void a_wall_clock_that_jumps_ends_no_lease() {
+  void a_wall_clock_jump_does_not_affect_the_lease() {
     register(1);
     KeyValue before = key();
     for (Duration error : List.of(Duration.ofHours(1), Duration.ofHours(-1))) {
-      world.clockError = error;
+      world.clockSkew = error;
       long renewals = faults.count(LeaseGrpc.getLeaseKeepAliveMethod());
-      world.pass(world.ttl().plusSeconds(2));
+      world.advance(world.ttl().plusSeconds(2));
       assertThat(faults.count(LeaseGrpc.getLeaseKeepAliveMethod()) - renewals).isBetween(1L, 5L);
       assertThat(key()).isEqualTo(before);
     }
@@ -273,9 +279,11 @@ abstract class RegistrationScenarios {
     assertThat(leases()).hasSize(1);
   }
 
-  /** The next lease is there already when etcd says that a write was too late for the last one. */
+  /**
+   * A write fails with "lease not found" only after the next lease has already been granted.
+   */
   @Test
-  void an_instance_comes_back_although_a_refusal_is_late() {
+  void an_instance_registers_again_after_a_delayed_lease_not_found_error() {
     assumeTrue(kind == World.Kind.VIRTUAL);
     Faults slow = new Faults();
     Registry late = world.registry(slow, world.config().timeout(Duration.ofMinutes(1)));
@@ -296,7 +304,7 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void a_wrong_change_is_refused_where_it_is_made() {
+  void an_update_that_changes_the_id_throws_to_the_caller() {
     Registration registration = register(1);
     assertThatThrownBy(() -> registration.update(now -> now.id("other")))
         .isInstanceOf(IllegalArgumentException.class)
@@ -326,13 +334,13 @@ abstract class RegistrationScenarios {
   }
 
   @Test
-  void an_instance_is_taken_out_while_its_checks_fail() {
-    AtomicBoolean isWell = new AtomicBoolean(true);
+  void an_instance_is_out_of_service_while_its_health_check_fails() {
+    AtomicBoolean isHealthy = new AtomicBoolean(true);
     Registration registration = register(1);
-    registration.checkHealth(Duration.ofMillis(500), isWell::get);
-    isWell.set(false);
+    registration.checkHealth(Duration.ofMillis(500), isHealthy::get);
+    isHealthy.set(false);
     world.await(() -> assertThat(key().getValue().toStringUtf8()).contains("STARTING"));
-    isWell.set(true);
+    isHealthy.set(true);
     world.await(() -> assertThat(key().getValue().toStringUtf8()).contains("SERVING"));
   }
 }

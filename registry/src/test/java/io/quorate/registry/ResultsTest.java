@@ -11,18 +11,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What users do with a result may take long. */
+/**
+ * Application callbacks may block without deadlocking the event loop.
+ */
 @Timeout(300)
 @Tag("repeat")
 class ResultsTest {
   /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
-  private static final RegistryConfig PATIENT =
+  private static final RegistryConfig LONG_TIMEOUTS =
       RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
 
   @Test
-  void what_follows_a_result_can_wait_for_another_one() throws IOException {
+  void a_callback_can_block_on_another_registry_call() throws IOException {
     try (EtcdNode etcd = EtcdNode.temporary();
-        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()), PATIENT)) {
+        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()), LONG_TIMEOUTS)) {
       Registration orders = registry.register(Instance.of("orders", "10.0.0.1"));
       CompletableFuture<String> names =
           orders
@@ -39,9 +41,9 @@ class ResultsTest {
   }
 
   @Test
-  void code_that_makes_or_reads_a_configuration_can_wait_for_another_one() throws IOException {
+  void a_change_function_or_config_reader_can_block_on_another_configuration() throws IOException {
     try (EtcdNode etcd = EtcdNode.temporary();
-        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()), PATIENT)) {
+        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()), LONG_TIMEOUTS)) {
       Configuration common = registry.configuration("common");
       common.change(before -> Map.of("limit", "5")).join();
       registry.configuration("orders").change(before -> common.entries().join()).join();

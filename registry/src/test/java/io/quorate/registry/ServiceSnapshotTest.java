@@ -53,7 +53,7 @@ class ServiceSnapshotTest {
   }
 
   @Test
-  void another_zone_is_better_than_none() {
+  void another_zone_is_used_if_no_preferred_instance_is_serving() {
     assertThat(choices(FAR, LEAVING)).containsOnlyKeys("far");
     assertThat(choices(LEAVING)).isEmpty();
   }

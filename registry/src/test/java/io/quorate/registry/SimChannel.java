@@ -36,8 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a gRPC channel that finds servers and spreads calls, with the real resolver and the
- * real policies, but simulated connections in virtual time.
+ * A simulated gRPC channel. It runs the real name resolver and load-balancing policies over fake connections in virtual time.
  */
 final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
   private static final Duration CONNECT = Duration.ofMillis(1);
@@ -61,7 +60,9 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
   /** The server port of each open connection. */
   final List<Integer> connections = new ArrayList<>();
 
-  /** How often the balancer was told something, or told something itself. */
+  /**
+   * The number of resolver results, subchannel state changes and picker updates.
+   */
   int events;
 
   /** How many results came on another thread, where they would race with virtual time. */
@@ -149,7 +150,7 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
     private final Attributes attributes;
     private LoadBalancer.@Nullable SubchannelStateListener listener;
     private boolean isOpen;
-    private boolean isOver;
+    private boolean isShutDown;
 
     Connection(LoadBalancer.CreateSubchannelArgs args) {
       addresses = args.getAddresses();
@@ -157,24 +158,24 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
     }
 
     @Override
-    public void start(LoadBalancer.SubchannelStateListener itsListener) {
-      listener = itsListener;
+    public void start(LoadBalancer.SubchannelStateListener stateListener) {
+      listener = stateListener;
     }
 
     @Override
     public void requestConnection() {
-      if (isOpen || isOver) {
+      if (isOpen || isShutDown) {
         return;
       }
       isOpen = true;
       connects++;
       connections.add(port());
-      tell(CONNECTING);
-      time.after(CONNECT, () -> context.execute(() -> tell(READY)));
+      reportState(CONNECTING);
+      time.after(CONNECT, () -> context.execute(() -> reportState(READY)));
     }
 
-    private void tell(ConnectivityState state) {
-      if (!isOver && listener != null) {
+    private void reportState(ConnectivityState state) {
+      if (!isShutDown && listener != null) {
         events++;
         listener.onSubchannelState(ConnectivityStateInfo.forNonError(state));
       }
@@ -182,10 +183,10 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
 
     @Override
     public void shutdown() {
-      if (isOpen && !isOver) {
+      if (isOpen && !isShutDown) {
         connections.remove(Integer.valueOf(port()));
       }
-      isOver = true;
+      isShutDown = true;
     }
 
     @Override
@@ -203,7 +204,9 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
       return SimChannel.this.getChannelLogger();
     }
 
-    /** gRPC finds the connection under a policy's wrappers by this. */
+    /**
+     * Gives access to this connection through the subchannel wrappers of a policy.
+     */
     @Override
     public Object getInternalSubchannel() {
       return this;
@@ -231,7 +234,9 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
     }
   }
 
-  /** Makes a call that ends after a while; returns the port of the server, 0 for none. */
+  /**
+   * Starts a call with the given latency. Returns the picked server's port, or 0 if there is none.
+   */
   int call(Duration latency, Status result) {
     LoadBalancer.PickResult picked =
         picker == null

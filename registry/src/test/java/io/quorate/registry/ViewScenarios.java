@@ -27,7 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What can happen to a view of a service, and to etcd under it. */
+/**
+ * Tests service views under etcd outages, compactions and faulty watch streams.
+ */
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 abstract class ViewScenarios {
@@ -36,7 +38,9 @@ abstract class ViewScenarios {
   private final boolean isInstalled;
   private final World world;
 
-  /** Of the process that looks. */
+  /**
+   * The faults on the connection of {@code clients}, which owns the view.
+   */
   private final Faults faults = new Faults();
 
   private final Registry servers;
@@ -93,12 +97,12 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void while_etcd_is_away_a_view_keeps_what_it_knows() {
+  void a_view_keeps_its_instances_during_an_outage() {
     register(1);
     awaitPorts(1);
     world.kill();
     awaitFreshness(Freshness.Stale.class);
-    world.pass(Duration.ofSeconds(2));
+    world.advance(Duration.ofSeconds(2));
     assertThat(view.current().serving()).hasSize(1);
     world.restart();
     register(2);
@@ -107,7 +111,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void without_etcd_a_start_uses_what_an_earlier_process_has_saved(@TempDir Path saved) {
+  void a_start_during_an_outage_uses_the_disk_cache(@TempDir Path saved) {
     RegistryConfig config = world.config().directory(saved);
     register(1);
     Registry earlier = world.registry(new Faults(), config);
@@ -136,12 +140,12 @@ abstract class ViewScenarios {
     register(3);
     world.await(() -> assertThat(world.all(KEYS)).hasSize(3));
     awaitPorts(1, 2, 3);
-    // Instances that vanished together are shown until they are seen again.
+    // Instances that disappeared together are held until they register again.
     world.await(() -> assertThat(view.current().held()).isZero());
   }
 
   @Test
-  void a_stream_goes_on_however_it_has_ended() {
+  void a_watch_resumes_after_its_stream_closes_with_any_status() {
     for (Status.Code code : Status.Code.values()) {
       faults.end(code.toStatus());
       register(10 + code.value());
@@ -150,7 +154,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void a_stream_that_ends_at_once_loses_no_event() {
+  void streams_that_fail_right_after_opening_lose_no_events() {
     register(1);
     awaitPorts(1);
     faults.kill();
@@ -164,7 +168,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void after_a_compaction_only_differences_are_told() {
+  void after_a_compaction_listeners_are_notified_only_of_differences() {
     for (int port = 1; port <= 100; port++) {
       register(port);
     }
@@ -214,7 +218,7 @@ abstract class ViewScenarios {
     var stale = idle.when(now -> !(now.freshness() instanceof Freshness.Live));
     long streams = faults.count(WatchGrpc.getWatchMethod());
     world.compact();
-    world.pass(world.config().silence().multipliedBy(3));
+    world.advance(world.config().silence().multipliedBy(3));
     assertThat(stale).isNotDone();
     assertThat(faults.count(WatchGrpc.getWatchMethod())).isEqualTo(streams);
     register(2);
@@ -259,14 +263,14 @@ abstract class ViewScenarios {
           seen.add(snapshot);
           await(isSlow);
         });
-    AtomicReference<ServiceSnapshot> told = new AtomicReference<>(view.current());
-    view.onChange(told::set); // After the slow one.
+    AtomicReference<ServiceSnapshot> received = new AtomicReference<>(view.current());
+    view.onChange(received::set); // Notified after the slow listener.
     world.await(() -> assertThat(seen).hasSize(1));
     for (int weight = 1; weight <= 1_000; weight++) {
       world.put(KEYS + "x", "{\"host\":\"h\",\"weight\":%d}".formatted(weight));
     }
     world.await(
-        () -> assertThat(told.get().instances()).singleElement().returns(1_000, Instance::weight));
+        () -> assertThat(received.get().instances()).singleElement().returns(1_000, Instance::weight));
     isSlow.countDown();
     world.await(() -> assertThat(seen.getLast()).isEqualTo(view.current()));
     assertThat(seen).hasSize(2);
@@ -281,7 +285,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void instances_that_vanish_together_are_shown_for_a_while() {
+  void instances_that_disappear_together_are_held_for_a_limited_time() {
     IntStream.rangeClosed(1, 10).forEach(this::register);
     world.await(() -> assertThat(ports()).hasSize(10));
     servers.close();
@@ -309,12 +313,12 @@ abstract class ViewScenarios {
     world.await(() -> assertThat(view.current().held()).isEqualTo(9));
     assertThat(view.current().instances().getFirst().metadata()).isEmpty();
     world.delete(KEYS + 0);
-    world.pass(world.config().hold());
+    world.advance(world.config().hold());
     world.await(() -> assertThat(view.current().serving()).hasSize(1));
   }
 
   @Test
-  void what_one_transaction_changes_is_one_change() {
+  void one_transaction_causes_one_notification() {
     view.onChange(seen::add);
     world.await(() -> assertThat(seen).hasSize(1));
     var request = TxnRequest.newBuilder();
@@ -331,7 +335,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void unreadable_keys_and_other_services_do_no_harm() {
+  void a_view_ignores_unreadable_keys_and_other_services() {
     register(1);
     world.put(KEYS + "broken", "{");
     world.put("quorate/v1/services/orders-admin/x", "{\"host\":\"h\"}");
@@ -343,7 +347,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void answers_that_arrive_twice_change_nothing() {
+  void duplicate_responses_are_ignored() {
     faults.isRepeating = true;
     List<Integer> sizes = new CopyOnWriteArrayList<>();
     view.onChange(snapshot -> sizes.add(snapshot.instances().size()));
@@ -368,52 +372,54 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void a_view_that_has_diverged_is_found_and_renewed() {
+  void a_diverged_view_is_detected_and_reloaded() {
     register(1);
     awaitPorts(1);
     awaitFreshness(Freshness.Live.class);
     faults.isDropping = true;
     register(2);
-    world.pass(Duration.ofMillis(500));
+    world.advance(Duration.ofMillis(500));
     faults.isDropping = false;
     register(3);
     awaitPorts(1, 3);
-    world.pass(world.config().checkEvery());
+    world.advance(world.config().checkEvery());
     awaitPorts(1, 2, 3);
   }
 
   @Test
-  void a_watch_whose_creation_is_never_answered_is_made_again() {
+  void a_watch_is_recreated_if_its_creation_gets_no_response() {
     register(1);
     Faults losing = new Faults();
     losing.dropOnce(WatchGrpc.getWatchMethod());
     try (Registry another = world.registry(losing)) {
       ServiceView next = another.view("orders");
       world.await(() -> assertThat(losing.count(WatchGrpc.getWatchMethod())).isPositive());
-      world.pass(world.config().silence().multipliedBy(4));
+      world.advance(world.config().silence().multipliedBy(4));
       world.await(() -> assertThat(next.current().freshness()).isInstanceOf(Freshness.Live.class));
       assertThat(losing.count(WatchGrpc.getWatchMethod())).isGreaterThan(1);
     }
   }
 
-  /** No later event shows that one is missing. */
+  /**
+   * No later event reveals the gap, so only the periodic check can detect it.
+   */
   @Test
-  void a_view_that_has_not_heard_of_the_last_change_is_renewed() {
+  void a_view_that_missed_the_last_event_is_reloaded() {
     register(1);
     Registration last = register(2);
     awaitPorts(1, 2);
     awaitFreshness(Freshness.Live.class);
     faults.isDropping = true;
     last.close();
-    world.pass(Duration.ofMillis(500));
+    world.advance(Duration.ofMillis(500));
     faults.isDropping = false;
     assertThat(ports()).containsExactly(1, 2);
-    world.pass(world.config().checkEvery());
+    world.advance(world.config().checkEvery());
     awaitPorts(1);
   }
 
   @Test
-  void an_order_that_nobody_understands_takes_no_instance_away() {
+  void a_drain_marker_with_an_unknown_status_is_ignored() {
     register(1);
     world.put(KEYS + "10.0.0.1:1/order", "{\"status\":\"resting\"}");
     register(2);
@@ -425,7 +431,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void a_condition_can_be_about_etcd_and_ends_with_the_view() {
+  void a_condition_can_await_freshness_and_fails_when_the_view_closes() {
     register(1);
     awaitPorts(1);
     world.kill();
@@ -444,7 +450,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void a_new_view_knows_what_others_have_known_when_etcd_is_away() {
+  void a_view_reopened_during_an_outage_has_the_last_known_instances() {
     register(1);
     awaitPorts(1);
     view.close();
@@ -455,7 +461,7 @@ abstract class ViewScenarios {
   }
 
   @Test
-  void a_view_that_was_closed_keeps_what_it_had() {
+  void a_closed_view_keeps_its_last_instances() {
     register(1);
     awaitPorts(1);
     clients.close();

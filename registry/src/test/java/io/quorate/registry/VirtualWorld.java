@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Runs everything on the thread of the test, with an etcd that behaves as current releases do. */
+/**
+ * Runs scenarios deterministically on the test's thread, with a fake etcd and virtual time.
+ */
 final class VirtualWorld extends World {
   private static final Duration STEP = Duration.ofMillis(10);
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   final SimWorld time;
   private EtcdFake etcd = EtcdFake.start();
@@ -25,7 +27,9 @@ final class VirtualWorld extends World {
   private final List<ManagedChannel> channels = new ArrayList<>();
   private ManagedChannel present = connect();
 
-  /** To the etcd that is there now. */
+  /**
+   * A channel that delegates to the current etcd, which {@link #wipe} replaces.
+   */
   private final Channel member =
       new Channel() {
         @Override
@@ -39,10 +43,14 @@ final class VirtualWorld extends World {
         }
       };
 
-  /** Runs the code of users. */
-  Executor users = Runnable::run;
+  /**
+   * Runs the application's callbacks.
+   */
+  Executor callbacks = Runnable::run;
 
-  /** Whether time passes for etcd too. */
+  /**
+   * Whether etcd's clock advances with virtual time.
+   */
   private boolean isEtcdAwake = true;
 
   private boolean isDown;
@@ -71,11 +79,11 @@ final class VirtualWorld extends World {
         List.of(),
         List.of(ClientInterceptors.intercept(member, new CurrentEtcd(), faults)),
         null,
-        new Registry.Surroundings(
+        new Registry.Environment(
             time.timers(),
             time.ticker(),
             () -> wallClock(time.now()),
-            users,
+            callbacks,
             () -> time.random().nextLong() >>> 1),
         () -> {});
   }
@@ -92,7 +100,7 @@ final class VirtualWorld extends World {
   }
 
   @Override
-  void pass(Duration by) {
+  void advance(Duration by) {
     for (long left = by.toNanos(); left > 0; left -= STEP.toNanos()) {
       time.advance(STEP);
       if (isEtcdAwake) {
@@ -103,7 +111,7 @@ final class VirtualWorld extends World {
 
   @Override
   void await(Runnable assertion) {
-    long end = nanos() + PATIENCE.toNanos();
+    long end = nanos() + AWAIT_TIMEOUT.toNanos();
     while (true) {
       try {
         assertion.run();
@@ -112,7 +120,7 @@ final class VirtualWorld extends World {
         if (nanos() >= end) {
           throw notYet;
         }
-        pass(STEP);
+        advance(STEP);
       }
     }
   }

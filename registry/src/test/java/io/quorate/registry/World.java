@@ -15,33 +15,35 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * An etcd, the time, and the connections between both and registries. Each scenario runs in two
- * such worlds: a virtual one, in which nothing is left to chance, and one with the etcd that is
- * installed.
+ * The environment of a scenario: an etcd, a clock, and registries with fault injection. Each scenario runs both in a deterministic simulation and against the installed etcd in real time.
  */
 abstract class World implements AutoCloseable {
-  /** Which world. */
   enum Kind {
     VIRTUAL,
     INSTALLED;
 
     /**
-     * Creates one.
-     *
-     * @param directory for its data
+     * Creates an environment of this kind.
+     * @param directory the directory for etcd's data
      */
     World open(Path directory) throws IOException {
       return this == VIRTUAL ? new VirtualWorld() : new InstalledWorld(directory);
     }
   }
 
-  /** How far the wall clock is from where it should be. */
-  volatile Duration clockError = Duration.ZERO;
+  /**
+   * The skew that is added to the wall clock.
+   */
+  volatile Duration clockSkew = Duration.ZERO;
 
-  /** Settings whose times are bearable in this world. */
+  /**
+   * Returns a configuration whose timeouts suit this environment.
+   */
   abstract RegistryConfig config();
 
-  /** A registry of a process of its own, with the faults of its connection. */
+  /**
+   * Creates a registry that represents a separate process, connected through {@code faults}.
+   */
   abstract Registry registry(Faults faults, RegistryConfig config);
 
   final Registry registry(Faults faults) {
@@ -50,36 +52,52 @@ abstract class World implements AutoCloseable {
 
   abstract long nanos();
 
-  /** Lets time pass. */
-  abstract void pass(Duration by);
+  /**
+   * Advances virtual time, or waits in real time.
+   */
+  abstract void advance(Duration by);
 
-  /** Lets time pass until an assertion holds, for a minute at most. */
+  /**
+   * Advances time until an assertion passes, for at most a minute.
+   */
   abstract void await(Runnable assertion);
 
-  /** Kills etcd; its leases do not age. */
+  /**
+   * Kills etcd. Its leases do not expire while it is down.
+   */
   abstract void kill();
 
-  /** Starts it again with its data. */
+  /**
+   * Restarts etcd with its data.
+   */
   abstract void restart();
 
-  /** Suspends its process: nothing is answered, and connections stay. */
+  /**
+   * Suspends etcd, so that connections stay open but get no responses.
+   */
   abstract void suspend();
 
-  /** Ends that. */
+  /**
+   * Resumes etcd after {@link #suspend}.
+   */
   abstract void resume();
 
-  /** Replaces it by one without any data. */
+  /**
+   * Replaces etcd with an empty one.
+   */
   abstract void wipe();
 
-  /** To etcd, without faults. */
+  /**
+   * Returns a channel to etcd without fault injection.
+   */
   abstract Channel channel();
 
   final Duration ttl() {
     return config().ttl();
   }
 
-  final Instant wallClock(Instant right) {
-    return right.plus(clockError);
+  final Instant wallClock(Instant actual) {
+    return actual.plus(clockSkew);
   }
 
   final KVGrpc.KVBlockingStub keys() {
@@ -100,7 +118,9 @@ abstract class World implements AutoCloseable {
         .deleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
   }
 
-  /** All keys that begin so. */
+  /**
+   * Returns all keys with a prefix.
+   */
   final List<KeyValue> all(String prefix) {
     return keys()
         .range(

@@ -107,38 +107,38 @@ final class LeastLoadedLoadBalancer extends LoadBalancer {
     isEmpty = false;
     Map<List<SocketAddress>, EquivalentAddressGroup> wanted = new LinkedHashMap<>();
     resolved.getAddresses().forEach(each -> wanted.put(each.getAddresses(), each));
-    List<Server> gone = new ArrayList<>();
+    List<Server> removed = new ArrayList<>();
     servers
         .entrySet()
         .removeIf(
             each -> {
-              boolean isGone = !wanted.containsKey(each.getKey());
-              if (isGone) {
-                gone.add(each.getValue());
+              boolean isRemoved = !wanted.containsKey(each.getKey());
+              if (isRemoved) {
+                removed.add(each.getValue());
               }
-              return isGone;
+              return isRemoved;
             });
-    List<Server> begun = new ArrayList<>();
+    List<Server> added = new ArrayList<>();
     wanted.forEach(
         (addresses, group) -> {
           Server server = servers.get(addresses);
           if (server == null) {
             server = new Server(group, isRunning);
             servers.put(addresses, server);
-            begun.add(server);
+            added.add(server);
           }
           Instance instance = group.getAttributes().get(RegistryNameResolver.INSTANCE);
           server.weight = instance == null ? 1 : instance.weight();
           server.zone = instance == null ? "" : instance.zone();
         });
-    for (Server each : begun) {
+    for (Server each : added) {
       each.subchannel.start(each);
     }
-    for (Server each : wasEmpty ? servers.values() : begun) {
+    for (Server each : wasEmpty ? servers.values() : added) {
       each.subchannel.requestConnection();
     }
     update();
-    gone.forEach(each -> each.subchannel.shutdown());
+    removed.forEach(each -> each.subchannel.shutdown());
     return Status.OK;
   }
 

@@ -36,7 +36,9 @@ final class Picker extends SubchannelPicker {
   static final long WARM_UP_NANOS = WARM_UP_SECONDS * 1_000_000_000L;
   private static final double WARM_UP_MIN = 0.1;
 
-  /** Enough that a server at the start of its warm-up is practically never accepted by default. */
+  /**
+   * Bounds the rejection sampling for slow start; high enough that it is practically never reached.
+   */
   private static final int WARM_UP_DRAWS_MAX = 100;
 
   /** Limits probes to 5 % of the calls, even for a client that makes few calls. */
@@ -80,10 +82,10 @@ final class Picker extends SubchannelPicker {
   Picker(List<Choice> near, List<Choice> far, Ticker ticker, IntUnaryOperator random) {
     int weightMin =
         Stream.concat(near.stream(), far.stream()).anyMatch(each -> each.weight > 0) ? 1 : 0;
-    Pool here = new Pool(near, weightMin);
-    Pool there = new Pool(far, weightMin);
-    this.near = here.isEmpty() ? there : here;
-    this.far = here.isEmpty() ? here : there;
+    Pool local = new Pool(near, weightMin);
+    Pool remote = new Pool(far, weightMin);
+    this.near = local.isEmpty() ? remote : local;
+    this.far = local.isEmpty() ? local : remote;
     this.ticker = ticker;
     this.random = random;
   }
@@ -108,16 +110,16 @@ final class Picker extends SubchannelPicker {
     if (near.isProbe(first)) {
       return near.choices.get(first);
     }
-    Choice here = near.challenge(first, now);
+    Choice local = near.challenge(first, now);
     if (far.isEmpty()) {
-      return here;
+      return local;
     }
     int firstFar = far.draw(NONE, now);
-    if (here.load.isFailing() && far.choices.get(firstFar).load.isProbeDue()) {
+    if (local.load.isFailing() && far.choices.get(firstFar).load.isProbeDue()) {
       return far.choices.get(firstFar); // Its statistics may be from a failure long ago.
     }
-    Choice there = far.challenge(firstFar, now);
-    return chance(keepProbability(here.load, there.load, ZONE_LATENCY_TOLERANCE)) ? here : there;
+    Choice remote = far.challenge(firstFar, now);
+    return chance(keepProbability(local.load, remote.load, ZONE_LATENCY_TOLERANCE)) ? local : remote;
   }
 
   private static double keepProbability(Load drawn, Load other, double latencyTolerance) {
@@ -140,8 +142,10 @@ final class Picker extends SubchannelPicker {
     return LATENCY_TOLERANCE + (ratio <= 1 ? 0 : Math.min(2, Math.log10(ratio)));
   }
 
-  /** The margins are wide because random variation must not shift traffic between the servers. */
-  private static boolean isCrowded(Choice drawn, Choice other) {
+  /**
+   * Returns whether the drawn server has far more calls in flight per weight than the other. The margins are wide, so that random variation does not shift traffic.
+   */
+  private static boolean isOverloaded(Choice drawn, Choice other) {
     return !other.load.isFailing()
         && (drawn.load.inFlight() - 3L) * other.positiveWeight()
             > 2 * (other.load.inFlight() + 2L) * drawn.positiveWeight()
@@ -209,7 +213,7 @@ final class Picker extends SubchannelPicker {
         int second = draw(best, now);
         Choice one = choices.get(best);
         Choice other = choices.get(second);
-        if (isCrowded(one, other)
+        if (isOverloaded(one, other)
             || !chance(keepProbability(one.load, other.load, latencyTolerance(one, other)))) {
           best = second;
         }

@@ -77,8 +77,7 @@ final class RegistryNameResolver extends NameResolver {
   }
 
   /**
-   * Marks the status that says that there are no servers: connections to earlier ones are closed.
-   * Any other failure to resolve a name leaves them open.
+   * Marks a resolution error that means the service has no serving instance, so the balancer stops using the previous servers. After any other resolution error it keeps using them.
    */
   static final class NoServersException extends Exception {
     private static final long serialVersionUID = 1;
@@ -96,21 +95,29 @@ final class RegistryNameResolver extends NameResolver {
   private final SynchronizationContext context;
   private final ConfigOrError serviceConfig;
 
-  /** May wait for DNS. */
+  /**
+   * Runs DNS lookups, which may block.
+   */
   private final Executor lookups;
 
-  /** Opened with the channel, not with its first call: etcd may be away by then. */
+  /**
+   * Opened with the channel rather than on its first call, when etcd may be unavailable.
+   */
   private final ServiceView view;
 
-  /** The last address of each name. */
+  /**
+   * The last successful DNS result for each host name.
+   */
   private final Map<String, InetAddress> resolved = new ConcurrentHashMap<>();
 
-  private final AtomicLong turns = new AtomicLong();
+  private final AtomicLong resolutions = new AtomicLong();
 
-  /** The turn that was told last; on the channel's thread. */
-  private long lastTurn;
+  /**
+   * The sequence number of the last reported resolution. Confined to the synchronization context.
+   */
+  private long lastReported;
 
-  private volatile @Nullable Listener2 told;
+  private volatile @Nullable Listener2 activeListener;
 
   RegistryNameResolver(Target target, Registry registry, Args args) {
     this.target = target;
@@ -138,32 +145,37 @@ final class RegistryNameResolver extends NameResolver {
 
   @Override
   public void start(Listener2 listener) {
-    told = listener;
+    activeListener = listener;
     AtomicReference<String> lastFailure = new AtomicReference<>("");
-    var unused = view.onChange(snapshot -> tell(listener));
+    var unused = view.onChange(snapshot -> resolveAndReport(listener));
     var unusedToo =
         view.onFailure(
             why -> {
-              // gRPC logs every error that it is given, and asks again by itself with a backoff.
+              // Report a failure only once: gRPC logs each error, and refreshes with its own
+              // backoff.
               if (!why.equals(lastFailure.getAndSet(why))
                   && view.current().serving().stream().noneMatch(target::accepts)) {
-                tell(listener);
+                resolveAndReport(listener);
               }
             });
   }
 
-  /** A server could not be reached: its name may have another address now. */
+  /**
+   * Resolves the host names again, since an unreachable server may have a new address.
+   */
   @Override
   public void refresh() {
-    Listener2 listener = told;
+    Listener2 listener = activeListener;
     if (listener != null) {
-      lookups.execute(() -> tell(listener));
+      lookups.execute(() -> resolveAndReport(listener));
     }
   }
 
-  /** On a thread that may wait for DNS. */
-  private void tell(Listener2 listener) {
-    long turn = turns.incrementAndGet();
+  /**
+   * Resolves the current instances and reports them to gRPC. May block on DNS.
+   */
+  private void resolveAndReport(Listener2 listener) {
+    long sequence = resolutions.incrementAndGet();
     Optional<String> failure = view.failure();
     ServiceSnapshot snapshot = view.current();
     if (snapshot.freshness() instanceof Freshness.Unknown && failure.isEmpty()) {
@@ -191,12 +203,12 @@ final class RegistryNameResolver extends NameResolver {
     resolved.keySet().retainAll(snapshot.instances().stream().map(Instance::host).toList());
     StatusOr<List<EquivalentAddressGroup>> result =
         addresses.isEmpty()
-            ? StatusOr.fromStatus(nothing(snapshot, unresolved, failure))
+            ? StatusOr.fromStatus(noAddressStatus(snapshot, unresolved, failure))
             : StatusOr.fromValue(List.copyOf(addresses.values()));
     context.execute(
         () -> {
-          if (turn > lastTurn) { // DNS may have answered a later question sooner.
-            lastTurn = turn;
+          if (sequence > lastReported) { // A newer resolution may have finished first.
+            lastReported = sequence;
             var unused =
                 listener.onResult2(
                     ResolutionResult.newBuilder()
@@ -207,7 +219,9 @@ final class RegistryNameResolver extends NameResolver {
         });
   }
 
-  /** While DNS does not answer, a name has the address that it had. */
+  /**
+   * Resolves a host name, and falls back to its last known address if DNS fails.
+   */
   private @Nullable InetAddress resolve(String host) {
     try {
       InetAddress found = InetAddress.getByName(host);
@@ -222,7 +236,7 @@ final class RegistryNameResolver extends NameResolver {
    * Returns the status of calls while there is no address. It is {@code UNAVAILABLE} even if etcd
    * has rejected the password: another code would be mistaken for a response of the service.
    */
-  private Status nothing(
+  private Status noAddressStatus(
       ServiceSnapshot snapshot, List<String> unresolved, Optional<String> failure) {
     if (!unresolved.isEmpty()) {
       return Status.UNAVAILABLE.withDescription(

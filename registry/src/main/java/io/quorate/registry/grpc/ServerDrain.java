@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * }</pre>
  */
 public final class ServerDrain extends ServerStreamTracer.Factory {
-  private static final Duration LONGEST = Duration.ofSeconds(15);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(15);
 
   private final Ticker ticker;
   private final Duration quiet;
@@ -47,15 +47,13 @@ public final class ServerDrain extends ServerStreamTracer.Factory {
   }
 
   /**
-   * How long to wait before the server can be shut down: until no call has come for 2 s, 15 s at
-   * most.
-   *
-   * @param sinceNanos when it was marked as draining
+   * Returns the remaining drain time, which ends after 2 s without a new call or after 15 s in total.
+   * @param sinceNanos when the server was marked as draining
    */
   Duration left(long sinceNanos) {
     long now = ticker.nanos();
     long untilQuiet = Math.max(lastCallNanos.get() - sinceNanos, 0) + quiet.toNanos();
-    long left = Math.min(untilQuiet, LONGEST.toNanos()) - (now - sinceNanos);
+    long left = Math.min(untilQuiet, DRAIN_TIMEOUT.toNanos()) - (now - sinceNanos);
     return Duration.ofNanos(Math.max(0, left));
   }
 
@@ -74,7 +72,7 @@ public final class ServerDrain extends ServerStreamTracer.Factory {
         TimeUnit.NANOSECONDS.sleep(left.toNanos());
       }
       server.shutdown();
-      boolean unused = server.awaitTermination(LONGEST.toSeconds(), TimeUnit.SECONDS);
+      boolean unused = server.awaitTermination(DRAIN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } finally {
       server.shutdownNow();
       registration.close();

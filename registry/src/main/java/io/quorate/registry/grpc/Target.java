@@ -9,9 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which instances a channel calls.
- *
- * @param metadata what they must have
+ * A parsed {@code registry:///SERVICE?name=value} target, which selects a channel's instances.
+ * @param metadata the entries that an instance must have
  */
 record Target(String service, Map<String, String> metadata) {
 

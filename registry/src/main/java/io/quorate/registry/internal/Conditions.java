@@ -4,11 +4,15 @@ import com.google.protobuf.ByteString;
 import io.quorate.etcd.api.Compare;
 import io.quorate.etcd.api.Compare.CompareTarget;
 
-/** Conditions of transactions. */
+/**
+ * Builds comparisons for etcd transactions.
+ */
 public final class Conditions {
   private Conditions() {}
 
-  /** A key was created in a revision; 0: it does not exist. */
+  /**
+   * Tests that a key has this create revision. Revision 0 tests that it does not exist.
+   */
   public static Compare createdIn(ByteString key, long revision) {
     return Compare.newBuilder()
         .setKey(key)
@@ -17,7 +21,9 @@ public final class Conditions {
         .build();
   }
 
-  /** A key was last written in a revision; 0: it does not exist. */
+  /**
+   * Tests that a key has this mod revision. Revision 0 tests that it does not exist.
+   */
   public static Compare writtenIn(ByteString key, long revision) {
     return Compare.newBuilder()
         .setKey(key)
@@ -26,17 +32,23 @@ public final class Conditions {
         .build();
   }
 
-  /** A key is there. */
+  /**
+   * Tests that a key exists.
+   */
   public static Compare exists(ByteString key) {
     return createdIn(key, 0).toBuilder().setResult(Compare.CompareResult.GREATER).build();
   }
 
-  /** A key is attached to a lease. */
+  /**
+   * Tests that a key is attached to this lease.
+   */
   public static Compare under(ByteString key, long lease) {
     return Compare.newBuilder().setKey(key).setTarget(CompareTarget.LEASE).setLease(lease).build();
   }
 
-  /** A key has a value. */
+  /**
+   * Tests that a key has this value.
+   */
   public static Compare has(ByteString key, ByteString value) {
     return Compare.newBuilder().setKey(key).setTarget(CompareTarget.VALUE).setValue(value).build();
   }

@@ -6,16 +6,20 @@ import io.grpc.ManagedChannel;
 import java.time.Duration;
 
 /**
- * The connection to one address of etcd, and what is known of its health. Used on the event loop.
+ * The channel to one etcd endpoint, and its health. Used on the event loop.
  */
 final class Endpoint {
-  /** How long a connection may take to be established before it is given up for a new one. */
+  /**
+   * The connect timeout, after which a pending connection may be replaced.
+   */
   private static final long CONNECT_NANOS = Duration.ofSeconds(10).toNanos();
 
   final Channel channel;
   final FailureLog failures;
 
-  /** Whether the client has moved on from this member, and has had no response from it since. */
+  /**
+   * Whether the client has failed over from this member, and has had no response from it since.
+   */
   boolean isDown;
 
   long downNanos;

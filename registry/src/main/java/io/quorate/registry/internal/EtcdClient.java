@@ -78,7 +78,7 @@ public final class EtcdClient {
   private int current;
 
   /** When a unary request last succeeded. */
-  private long answeredNanos;
+  private long lastResponseNanos;
 
   /** The authentication that all requests share; replaced when etcd rejects its token. */
   private @Nullable CompletableFuture<Metadata> login;
@@ -87,7 +87,7 @@ public final class EtcdClient {
   private Metadata latestHeaders = new Metadata();
   private final Revisions revisions = new Revisions();
   private long interruptions;
-  private boolean hasUnansweredWrite;
+  private boolean hasTimedOutWrite;
   private final Set<ClientCall<?, ?>> inFlight = new HashSet<>();
   private final Set<Request<?, ?>> waiting = new HashSet<>();
   private boolean isClosed;
@@ -118,10 +118,12 @@ public final class EtcdClient {
     this.user = user;
     this.timeout = timeout;
     this.reports = reports;
-    answeredNanos = loop.nanos();
+    lastResponseNanos = loop.nanos();
   }
 
-  /** A URL may contain a password. */
+  /**
+   * Formats a URL for the log without its user info, which may contain a password.
+   */
   private static String withoutUser(URI url) {
     return url.getScheme() + "://" + String.valueOf(url.getRawAuthority()).replaceFirst(".*@", "");
   }
@@ -134,9 +136,11 @@ public final class EtcdClient {
     return revisions;
   }
 
-  /** Returns whether a write has ever timed out. A frozen member applies it whenever it thaws. */
-  boolean hasUnansweredWrite() {
-    return hasUnansweredWrite;
+  /**
+   * Returns whether a write transaction has ever timed out. A suspended member may still apply such a write at any later time.
+   */
+  boolean hasTimedOutWrite() {
+    return hasTimedOutWrite;
   }
 
   /** Returns a number that grows whenever etcd may have been unavailable. */
@@ -145,8 +149,8 @@ public final class EtcdClient {
   }
 
   /** Returns when a unary request last succeeded. */
-  long answeredNanos() {
-    return answeredNanos;
+  long lastResponseNanos() {
+    return lastResponseNanos;
   }
 
   /** Returns the number of members; any thread. */
@@ -185,7 +189,7 @@ public final class EtcdClient {
         });
   }
 
-  private Member member(int number, Metadata headers, long itsLogin) {
+  private Member member(int number, Metadata headers, long loginNumber) {
     Endpoint endpoint = members.get(number);
     long now = loop.nanos();
     interruptions += endpoint.prepare(now) ? 1 : 0;
@@ -193,7 +197,7 @@ public final class EtcdClient {
         number,
         ClientInterceptors.intercept(
             endpoint.channel, MetadataUtils.newAttachHeadersInterceptor(headers)),
-        itsLogin,
+        loginNumber,
         now);
   }
 
@@ -217,14 +221,16 @@ public final class EtcdClient {
             login = null;
             Status status = Status.fromThrowable(failed);
             report(member, AuthGrpc.getAuthenticateMethod(), status);
-            leave(member, status);
+            failOver(member, status);
             throw new CompletionException(failed);
           }
           return headers;
         });
   }
 
-  /** If an operator turns authentication on again, requests without a token report that. */
+  /**
+   * Returns whether etcd has authentication disabled. The client then continues without a token, and authenticates again if etcd later rejects a request for the lack of one.
+   */
   private static boolean isAuthenticationOff(Throwable failed) {
     Status status = Status.fromThrowable(failed);
     return status.getCode() == Status.Code.FAILED_PRECONDITION
@@ -232,9 +238,7 @@ public final class EtcdClient {
   }
 
   /**
-   * Sends a request. A read, and a write that has certainly had no effect, moves on to the other
-   * members and waits for an election. An expired token is renewed once.
-   *
+   * Sends a request. Reads, and writes that certainly had no effect, fail over to the other members and are retried during a leader election. A write whose outcome is unknown is never retried here, because it could be applied twice. An expired token is renewed once.
    * @return fails with a {@link io.grpc.StatusException} or {@link io.grpc.StatusRuntimeException}
    */
   public <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
@@ -244,8 +248,7 @@ public final class EtcdClient {
   }
 
   /**
-   * Sends a write that its caller cannot repeat. A frozen member would leave its outcome unknown,
-   * so a read of {@code key} first finds one that serves.
+   * Sends a write that is not safe to retry. Sending it to a hung member would leave its outcome unknown, so a read of {@code key} first fails over to a responsive member.
    */
   public <Q, R> CompletableFuture<R> write(
       ByteString key, MethodDescriptor<Q, R> method, Q request) {
@@ -261,13 +264,13 @@ public final class EtcdClient {
                 throw new CompletionException(failed);
               }
               return RangeResponse
-                  .getDefaultInstance(); // The user may only have the right to write.
+                  .getDefaultInstance(); // The user may have write-only permission.
             })
         .thenCompose(found -> call(method, request));
   }
 
   /**
-   * Sends an idempotent request, and to all members after each {@code delay} without a response.
+   * Sends an idempotent request, and hedges it to all members after each {@code delay} without a response.
    */
   <Q, R> CompletableFuture<R> hedged(MethodDescriptor<Q, R> method, Q request, Duration delay) {
     CompletableFuture<R> result = call(method, request);
@@ -302,7 +305,9 @@ public final class EtcdClient {
     private boolean hasRenewedToken;
     private int failures;
 
-    /** Whether a member has failed in a way that an election or a new connection can end. */
+    /**
+     * Whether any attempt failed transiently, because of a leader election or a timeout.
+     */
     private boolean mayRecover;
 
     Request(MethodDescriptor<Q, R> method, Q request) {
@@ -337,7 +342,7 @@ public final class EtcdClient {
                     } else {
                       failed(member, method, status);
                       boolean isRepeatable = Failover.isRepeatable(request, status);
-                      hasUnansweredWrite |=
+                      hasTimedOutWrite |=
                           !isRepeatable
                               && request instanceof TxnRequest
                               && Failover.isTimeout(status);
@@ -370,10 +375,8 @@ public final class EtcdClient {
   }
 
   /**
-   * Makes the next request authenticate again if the status reports an expired token. As in etcd's
-   * own client, that includes tokens from before a change of users, roles or permissions.
-   *
-   * @return whether it does
+   * Makes the next request authenticate again if the status reports an expired token. As in etcd's own client, that includes tokens from before a change of users, roles or permissions.
+   * @return whether the token has expired
    */
   boolean dropExpiredToken(Member member, Status status) {
     String why = String.valueOf(status.getDescription());
@@ -398,7 +401,7 @@ public final class EtcdClient {
       case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> report(member, method, status);
       default -> {
         report(member, method, status);
-        leave(member, status);
+        failOver(member, status);
       }
     }
   }
@@ -432,7 +435,7 @@ public final class EtcdClient {
                 Status.CANCELLED.withDescription("closed").asException()));
   }
 
-  private void leave(Member member, Status status) {
+  private void failOver(Member member, Status status) {
     Endpoint endpoint = members.get(member.number);
     interruptions++;
     endpoint.isDown = !Failover.isElection(status);
@@ -461,9 +464,9 @@ public final class EtcdClient {
               inFlight.remove(call);
               reports.answered(method, failed == null ? Status.OK : Status.fromThrowable(failed));
               if (failed == null) {
-                answeredNanos = loop.nanos();
+                lastResponseNanos = loop.nanos();
                 succeeded(member, method);
-                interruptions += revisions.wentBack(before, response) ? 1 : 0;
+                interruptions += revisions.detectRegression(before, response) ? 1 : 0;
               }
             });
   }

@@ -10,9 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs all that changes the state of a registry, one task after the other, on the threads that
- * bring them. So that state needs no locks, and in a test with one thread nothing is left to
- * chance.
+ * Serializes all changes to a registry's state, which therefore needs no locks. The loop has no thread of its own: tasks run one at a time on the threads that submit them, so a single-threaded test is deterministic.
  */
 public final class EventLoop implements Executor {
   private static final Logger log = LoggerFactory.getLogger(EventLoop.class);
@@ -25,10 +23,9 @@ public final class EventLoop implements Executor {
   private volatile boolean isClosed;
 
   /**
-   * A loop.
-   *
-   * @param timers owned by the caller
-   * @param seed decides the jitter of all pauses
+   * Creates an event loop.
+   * @param timers schedules delayed tasks; the caller closes it
+   * @param seed the random seed for jitter
    */
   public EventLoop(Timers timers, Ticker ticker, long seed) {
     this.timers = timers;
@@ -41,7 +38,9 @@ public final class EventLoop implements Executor {
     tasks.execute(task);
   }
 
-  /** The time; any thread. */
+  /**
+   * Returns the monotonic time. Thread-safe.
+   */
   public long nanos() {
     return ticker.nanos();
   }
@@ -56,17 +55,23 @@ public final class EventLoop implements Executor {
     return scheduled;
   }
 
-  /** The same after the pause that follows a number of failures. */
+  /**
+   * Schedules a retry, after the backoff for the given number of failures.
+   */
   public Timers.Timer again(Retry retry, int failures, Runnable task) {
     return after(retry.pauseAfter(failures, seed ^ nanos()), task);
   }
 
-  /** A random delay from 0 to {@code longest}. */
+  /**
+   * Returns a random delay between 0 and {@code longest}.
+   */
   public Duration jitter(Duration longest) {
     return new Retry(longest, longest, 1, 1).pauseAfter(1, seed ^ nanos());
   }
 
-  /** Nothing is scheduled from now on, and what was does not happen. */
+  /**
+   * Disables all pending and future timers. {@link #execute} still runs tasks.
+   */
   public void close() {
     isClosed = true;
   }

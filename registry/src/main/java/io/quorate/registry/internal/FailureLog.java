@@ -38,7 +38,9 @@ final class FailureLog {
 
   private volatile @Nullable String current;
 
-  /** When the budget of warnings is full again. */
+  /**
+   * The time at which the token bucket that limits warnings is full again.
+   */
   private long refilledNanos;
 
   FailureLog(Logger log, EventLoop loop, String address) {

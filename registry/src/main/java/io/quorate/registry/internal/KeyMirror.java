@@ -27,37 +27,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A copy of all keys with a prefix. It reads them at one revision and watches from the next. If the
- * history that it needs is gone, it reads them again and tells only the differences. While etcd is
- * away it keeps what it has.
- *
- * <p>From time to time the revisions of all keys are compared with those in etcd: a copy that has
- * silently diverged is found, reported and renewed.
- *
+ * A local copy of all keys under a prefix, maintained by list and watch, like a Kubernetes informer.
+ * 
+ * <p>The mirror lists the keys at one revision and watches from the next, so no change is missed or applied twice. If the watch cannot resume, for example after a compaction, it lists the keys again and reports only the differences. During an etcd outage it keeps its last state.
+ * 
+ * <p>A periodic anti-entropy check compares the revisions of all keys with etcd. A mirror that has silently diverged is reported and reloaded.
+ * 
  * <p>Used on the {@link EventLoop}.
  */
 public final class KeyMirror implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(KeyMirror.class);
-  private static final Retry PAUSES =
+  private static final Retry BACKOFF =
       new Retry(Duration.ofMillis(100), Duration.ofSeconds(5), Integer.MAX_VALUE, 1);
   private static final int PAGE_KEYS = 1_000;
-  private static final Duration ON_THE_WAY = Duration.ofSeconds(1);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  /** grpc-proxy does not tell its clients when it has lost their watch. */
+  /**
+   * The shorter check interval behind etcd's grpc-proxy, which can lose a watch silently.
+   */
   private static final Duration CHECK_BEHIND_PROXY = Duration.ofSeconds(20);
 
-  /** What a copy tells. */
+  /**
+   * Receives changes of the mirrored keys and of the connection state.
+   */
   public interface Listener {
     /**
-     * Keys have changed together, between two states that etcd had.
-     *
-     * @param keys those that differ from before, in order; empty after the first reading of a
-     *     prefix without keys
+     * Called after the mirror has advanced from one state of etcd to another.
+     * @param keys the keys that were added, changed or deleted; empty if the first listing found none
      */
     void changed(NavigableSet<ByteString> keys);
 
-    /** Whether the copy follows etcd from now on; also told when the first reading fails. */
+    /**
+     * Called when the mirror becomes live or stale, and with false if the first listing fails.
+     */
     void live(boolean isLive);
 
     /**
@@ -76,7 +79,9 @@ public final class KeyMirror implements AutoCloseable {
   private final Listener listener;
   private NavigableMap<ByteString, KeyValue> keys = emptyKeys();
 
-  /** The revision that the copy has; 0 before the first one. */
+  /**
+   * The revision of the mirrored state; 0 before the first listing.
+   */
   private long revision;
 
   private boolean isLive;
@@ -87,9 +92,8 @@ public final class KeyMirror implements AutoCloseable {
   private boolean isClosed;
 
   /**
-   * A copy, empty until {@link #begin}.
-   *
-   * @param checkEvery how often it is compared with etcd
+   * Creates a mirror, which is empty until {@link #begin} is called.
+   * @param checkEvery the interval of the anti-entropy check
    */
   public KeyMirror(
       EventLoop loop,
@@ -111,7 +115,9 @@ public final class KeyMirror implements AutoCloseable {
     return new TreeMap<>(ByteString.unsignedLexicographicalComparator());
   }
 
-  /** The first key after all those with a prefix, which must not be empty or end with 0xFF. */
+  /**
+   * Returns the exclusive range end for a prefix, which must not be empty or end with 0xFF.
+   */
   public static ByteString afterPrefix(ByteString prefix) {
     int last = prefix.size() - 1;
     return prefix
@@ -119,16 +125,20 @@ public final class KeyMirror implements AutoCloseable {
         .concat(ByteString.copyFrom(new byte[] {(byte) (prefix.byteAt(last) + 1)}));
   }
 
-  /** Reads the keys for the first time. */
+  /**
+   * Starts the first listing.
+   */
   public void begin() {
     read();
     reportIfFailing();
   }
 
-  /** A read may wait for an election and for several members, but a disk cache should not. */
+  /**
+   * Reports a failing first listing early, so that the listener can fall back to its disk cache without waiting for all retries and failovers.
+   */
   private void reportIfFailing() {
     loop.after(
-        ON_THE_WAY,
+        GRACE_PERIOD,
         () -> {
           if (isClosed || revision > 0) {
             return;
@@ -141,25 +151,30 @@ public final class KeyMirror implements AutoCloseable {
         });
   }
 
-  /** The keys, by name. Changes with the copy. */
+  /**
+   * Returns an unmodifiable view of the keys, which is valid until the next change.
+   */
   public NavigableMap<ByteString, KeyValue> keys() {
     return Collections.unmodifiableNavigableMap(keys);
   }
 
-  /** The revision that the keys are from; 0 before they were read. */
+  /**
+   * Returns the revision of the mirrored state, or 0 before the first listing.
+   */
   public long revision() {
     return revision;
   }
 
   /**
-   * Returns whether the prefix was found empty, as in an etcd that has lost its data, rather than
-   * seen to become empty. A disk cache is then the only copy of what it had.
+   * Returns whether the mirror is empty because a listing found no keys, rather than because it saw them being deleted. etcd may then have lost its data, so a disk cache must not be overwritten.
    */
   public boolean wasFoundEmpty() {
     return isFromListing && keys.isEmpty();
   }
 
-  /** Whether it follows etcd. */
+  /**
+   * Returns whether the watch is connected and the mirror is receiving changes.
+   */
   public boolean isLive() {
     return isLive;
   }
@@ -173,7 +188,7 @@ public final class KeyMirror implements AutoCloseable {
     var unused =
         list(prefix, 0, false, emptyKeys())
             .whenComplete(
-                (listed, failed) -> {
+                (listing, failed) -> {
                   if (isClosed) {
                     return;
                   }
@@ -188,7 +203,7 @@ public final class KeyMirror implements AutoCloseable {
                     }
                   } else {
                     failures = 0;
-                    replace(listed);
+                    replace(listing);
                   }
                 });
   }
@@ -196,18 +211,18 @@ public final class KeyMirror implements AutoCloseable {
   private void readLater() {
     failures++;
     next.cancel();
-    next = loop.again(PAUSES, failures, this::read);
+    next = loop.again(BACKOFF, failures, this::read);
   }
 
   /**
-   * Keys at one revision.
-   *
-   * @param revision of all of them
+   * The result of a listing: all keys as of one revision.
    */
-  private record Listed(NavigableMap<ByteString, KeyValue> keys, long revision) {}
+  private record Listing(NavigableMap<ByteString, KeyValue> keys, long revision) {}
 
-  /** Reads the keys from one on, page by page, all at the revision of the first page. */
-  private CompletableFuture<Listed> list(
+  /**
+   * Lists the keys in pages. All pages use the first page's revision, so the result is consistent.
+   */
+  private CompletableFuture<Listing> list(
       ByteString from, long at, boolean isKeysOnly, NavigableMap<ByteString, KeyValue> before) {
     RangeRequest request =
         RangeRequest.newBuilder()
@@ -224,21 +239,21 @@ public final class KeyMirror implements AutoCloseable {
           found.getKvsList().forEach(each -> before.put(each.getKey(), each));
           return found.getMore()
               ? list(before.lastKey().concat(ZERO), revision, isKeysOnly, before)
-              : CompletableFuture.completedFuture(new Listed(before, revision));
+              : CompletableFuture.completedFuture(new Listing(before, revision));
         });
   }
 
-  private void replace(Listed listed) {
+  private void replace(Listing listing) {
     boolean isFirst = revision == 0;
-    NavigableSet<ByteString> changed = differences(keys, listed.keys);
-    keys = listed.keys;
+    NavigableSet<ByteString> changed = differences(keys, listing.keys);
+    keys = listing.keys;
     isFromListing = true;
-    revision = listed.revision;
+    revision = listing.revision;
     if (isFirst || !changed.isEmpty()) {
       listener.changed(changed);
     }
     if (!isClosed) {
-      watcher = watches.watch(prefix, end, revision + 1, new Follower());
+      watcher = watches.watch(prefix, end, revision + 1, new ChangeListener());
       checkLater();
     }
   }
@@ -257,16 +272,16 @@ public final class KeyMirror implements AutoCloseable {
     return changed;
   }
 
-  private final class Follower implements Watches.Listener {
+  private final class ChangeListener implements Watches.Listener {
     /** The events that wait until the copy has been verified after an outage; otherwise null. */
-    private @Nullable List<List<Event>> held;
+    private @Nullable List<List<Event>> buffered;
 
     private int connections;
 
     @Override
     public void changed(List<Event> events) {
-      if (held != null) {
-        held.add(events);
+      if (buffered != null) {
+        buffered.add(events);
         return;
       }
       isFromListing = false;
@@ -276,7 +291,7 @@ public final class KeyMirror implements AutoCloseable {
         KeyValue now = each.getKv();
         if (each.getType() == Event.EventType.DELETE) {
           if (changed.contains(now.getKey()) && now.getModRevision() > revision) {
-            // An instance that drained and left must not look like one that crashed.
+            // Report the earlier update first, or an instance that drained would appear to crash.
             listener.changed(new TreeSet<>(changed));
             changed.clear();
           }
@@ -296,16 +311,18 @@ public final class KeyMirror implements AutoCloseable {
       if (isConnected && watches.isProxied()) {
         checkLater();
       }
-      if (!isConnected && held == null) {
-        held = new ArrayList<>();
+      if (!isConnected && buffered == null) {
+        buffered = new ArrayList<>();
       }
-      if (!isConnected || held == null) {
+      if (!isConnected || buffered == null) {
         isLive = isConnected;
         listener.live(isConnected);
       }
     }
 
-    /** Events apply to this copy only if etcd had the same keys and values at its revision. */
+    /**
+     * Verifies the mirror after a reconnection. etcd may have been restored from a backup and have reused revision numbers for different writes. Applying its events would then mix two histories, so they are buffered until a listing at the mirror's revision matches the mirror.
+     */
     @Override
     public void resumed() {
       int connection = connections;
@@ -313,13 +330,13 @@ public final class KeyMirror implements AutoCloseable {
       var unused =
           list(prefix, revision, false, emptyKeys())
               .whenComplete(
-                  (listed, failed) -> {
+                  (listing, failed) -> {
                     if (isClosed || connection != connections || !resumed.equals(watcher)) {
                       return;
                     }
-                    if (failed == null && listed.keys.equals(keys)) {
-                      List<List<Event>> missed = requireNonNull(held);
-                      held = null;
+                    if (failed == null && listing.keys.equals(keys)) {
+                      List<List<Event>> missed = requireNonNull(buffered);
+                      buffered = null;
                       connected(true);
                       missed.stream().takeWhile(each -> !isClosed).forEach(this::changed);
                       return;
@@ -351,8 +368,7 @@ public final class KeyMirror implements AutoCloseable {
   }
 
   /**
-   * Compares the revisions of all keys with those in etcd. A difference may be on its way here; if
-   * nothing has come after a while, it never will.
+   * Runs the anti-entropy check. A difference may be due to an event that is still in flight, so it counts as divergence only if no event arrives within a grace period.
    */
   private void check() {
     if (!isLive) {
@@ -362,17 +378,17 @@ public final class KeyMirror implements AutoCloseable {
     var unused =
         list(prefix, 0, true, emptyKeys())
             .whenComplete(
-                (listed, failed) -> {
+                (listing, failed) -> {
                   if (isClosed || watcher == null) {
                     return;
                   }
-                  if (failed != null || revisions(listed.keys).equals(revisions(keys))) {
+                  if (failed != null || revisions(listing.keys).equals(revisions(keys))) {
                     checkLater();
-                  } else if (revision > listed.revision) {
-                    checkThen();
+                  } else if (revision > listing.revision) {
+                    checkAtOwnRevision();
                   } else {
                     long at = revision;
-                    next = loop.after(ON_THE_WAY, () -> checkAgain(at, listed.keys.size()));
+                    next = loop.after(GRACE_PERIOD, () -> checkAgain(at, listing.keys.size()));
                   }
                 });
   }
@@ -383,24 +399,26 @@ public final class KeyMirror implements AutoCloseable {
     } else if (revision == at) {
       diverged(etcd);
     } else {
-      checkThen();
+      checkAtOwnRevision();
     }
   }
 
-  /** Keys change all the time: compares them with those that etcd had at the same revision. */
-  private void checkThen() {
-    Map<ByteString, Long> here = revisions(keys);
+  /**
+   * Compares the mirror with etcd at the mirror's own revision, for keys that keep changing.
+   */
+  private void checkAtOwnRevision() {
+    Map<ByteString, Long> local = revisions(keys);
     var unused =
         list(prefix, revision, true, emptyKeys())
             .whenComplete(
-                (listed, failed) -> {
+                (listing, failed) -> {
                   if (isClosed || watcher == null) {
                     return;
                   }
-                  if (failed != null || revisions(listed.keys).equals(here)) {
-                    checkLater(); // Compacted meanwhile, or not reachable: the next time again.
+                  if (failed != null || revisions(listing.keys).equals(local)) {
+                    checkLater(); // No divergence, or the read failed.
                   } else {
-                    diverged(listed.keys.size());
+                    diverged(listing.keys.size());
                   }
                 });
   }
@@ -427,7 +445,9 @@ public final class KeyMirror implements AutoCloseable {
     return revisions;
   }
 
-  /** Ends it; nothing is told any more. */
+  /**
+   * Stops mirroring. The listener is not called any more.
+   */
   @Override
   public void close() {
     isClosed = true;

@@ -15,49 +15,58 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one lease alive for as long as it is wanted: renews it every third of its time, and gets a
- * new one when etcd has ended it. The ids are chosen here, so that a grant whose answer was lost is
- * asked for again under the same id, and leaves no lease behind.
- *
- * <p>A lease that was not renewed in time is not given up: etcd may have extended it, as it does
- * after the election of a leader.
- *
+ * Keeps the process's lease alive: renews it every third of its TTL, and obtains a new one when etcd reports that it is gone. The client chooses the lease id, so a grant whose response was lost can be retried without leaking a second lease.
+ * 
+ * <p>A lease that could not be renewed in time is not abandoned. It may still exist, because etcd extends all leases after a leader election.
+ * 
  * <p>Used on the {@link EventLoop}.
  */
 public final class LeaseKeeper {
   private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+  private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
 
-  /** What others have to know. */
+  /**
+   * Receives changes in the state of the lease.
+   */
   public interface Listener {
-    /** There is a new lease: keys of the one before are gone. */
+    /**
+     * Called when a new lease is granted. Keys attached to the previous lease no longer exist.
+     */
     void granted();
 
-    /** The lease was overdue, and lives after all: its keys are there unless they were deleted. */
+    /**
+     * Called when an overdue lease is renewed, which shows that it and its keys did not expire.
+     */
     void recovered();
 
-    /** The lease was renewed. */
+    /**
+     * Called after each successful renewal.
+     */
     default void renewed(long id) {}
   }
 
   private final EventLoop loop;
   private final EtcdClient client;
   private final Duration ttl;
-  private final Retry pauses;
+  private final Retry backoff;
   private final Duration spread;
   private final LongSupplier ids;
   private final Listener listener;
 
-  /** The present lease, or the one that is asked for; 0 for none. */
+  /**
+   * The id of the current lease or of the pending grant; 0 if there is neither.
+   */
   private long id;
 
   private volatile boolean isGranted;
 
-  /** When the last request was sent that has certainly extended the lease. */
+  /**
+   * The send time of the last acknowledged grant or renewal.
+   */
   private volatile long renewedNanos;
 
   /**
-   * Whether the time for the next lease was drawn and has not come: it is not asked for earlier.
+   * Whether a new grant is scheduled. {@link #begin} must not bypass its jittered delay.
    */
   private boolean isReplacing;
 
@@ -66,13 +75,11 @@ public final class LeaseKeeper {
   private boolean isClosed;
 
   /**
-   * A lease that does not exist yet.
-   *
-   * @param ttl whole seconds
-   * @param spread after an outage the new lease is asked for within this time, at random: other
-   *     processes have lost theirs too
-   * @param ids new ids, positive and random
-   * @param listener told what happens to it
+   * Creates a keeper, which requests no lease until {@link #begin} is called.
+   * @param ttl the lease's TTL, in whole seconds
+   * @param spread the maximum jitter before replacing a lease that expired during an outage, which avoids a thundering herd
+   * @param ids supplies random positive lease ids
+   * @param listener receives changes in the state of the lease
    */
   public LeaseKeeper(
       EventLoop loop,
@@ -88,66 +95,73 @@ public final class LeaseKeeper {
     this.ids = ids;
     this.listener = listener;
     Duration third = ttl.dividedBy(3);
-    Duration longest = third.compareTo(LONGEST_PAUSE) < 0 ? third : LONGEST_PAUSE;
-    pauses = new Retry(longest.dividedBy(32), longest, Integer.MAX_VALUE, 1);
+    Duration longest = third.compareTo(BACKOFF_MAX) < 0 ? third : BACKOFF_MAX;
+    backoff = new Retry(longest.dividedBy(32), longest, Integer.MAX_VALUE, 1);
   }
 
-  /** The lease; 0 while there is none. */
+  /**
+   * Returns the id of the granted lease, or 0 if there is none.
+   */
   public long id() {
     return isGranted ? id : 0;
   }
 
-  /** Whether the lease may have ended: it was not renewed for its whole time. */
+  /**
+   * Returns whether the lease may have expired, because a full TTL has passed without a renewal.
+   */
   public boolean isOverdue() {
     return loop.nanos() - renewedNanos >= ttl.toNanos();
   }
 
   /**
-   * How long the lease certainly lives, less a fifth of its time: the holder of a lock has to stop
-   * by then.
+   * Returns how much longer a lock holder may rely on the lease. This ends a fifth of the TTL before the earliest possible expiry, so that the holder can stop before etcd passes the lock on.
    */
   public Duration untilEnding() {
     long end = renewedNanos + ttl.toNanos() / 5 * 4;
     return Duration.ofNanos(Math.max(0, end - loop.nanos()));
   }
 
-  /** Whether {@link #untilEnding} is over; any thread. */
+  /**
+   * Returns whether there is no lease or {@link #untilEnding} has reached zero. Thread-safe.
+   */
   public boolean isEnding() {
     return !isGranted || untilEnding().isZero();
   }
 
-  /** Asks for the lease if there is none. */
+  /**
+   * Requests a lease, unless one is already granted, requested or scheduled.
+   */
   public void begin() {
     if (id == 0 && !isClosed && !isReplacing) {
-      ask();
+      requestLease();
     }
   }
 
-  private void ask() {
+  private void requestLease() {
     id = ids.getAsLong();
     renewedNanos = loop.nanos();
     grant();
   }
 
   private void grant() {
-    long wanted = id;
-    long asked = loop.nanos();
+    long requestedId = id;
+    long sentNanos = loop.nanos();
     var unused =
         client
             .call(
                 LeaseGrpc.getLeaseGrantMethod(),
-                LeaseGrantRequest.newBuilder().setID(wanted).setTTL(ttl.toSeconds()).build())
+                LeaseGrantRequest.newBuilder().setID(requestedId).setTTL(ttl.toSeconds()).build())
             .whenComplete(
-                (answer, failed) -> {
+                (response, failed) -> {
                   if (isClosed) {
-                    end(wanted);
+                    end(requestedId);
                   } else if (failed == null) {
-                    lives(asked);
-                  } else if (isOurs(failed)) {
-                    renew(); // Nobody knows how much of its time is over.
+                    onExtended(sentNanos);
+                  } else if (isAlreadyGranted(failed)) {
+                    renew(); // Its remaining TTL is unknown until it is renewed.
                   } else {
                     failures++;
-                    next = loop.again(pauses, failures, this::grant);
+                    next = loop.again(backoff, failures, this::grant);
                   }
                 });
   }
@@ -156,21 +170,27 @@ public final class LeaseKeeper {
     var unused = revoke(lease);
   }
 
-  /** The id is random: if it exists, an earlier answer was lost. */
-  private static boolean isOurs(Throwable failed) {
+  /**
+   * Ids are random, so "already exists" means that an earlier attempt of this grant succeeded.
+   */
+  private static boolean isAlreadyGranted(Throwable failed) {
     Status status = Status.fromThrowable(failed);
     return status.getCode() == Status.Code.FAILED_PRECONDITION
         && String.valueOf(status.getDescription()).contains("lease already exists");
   }
 
-  /** The lease lives for its whole time from when a request was sent. */
-  private void lives(long asked) {
+  /**
+   * Records a successful grant or renewal, and schedules the next renewal.
+   * 
+   * <p>The local deadline must never be later than etcd's, or a holder could use a lock that has already passed to another process. etcd restarts the TTL at an unknown moment between request and response, so the TTL is counted from when the request was sent.
+   */
+  private void onExtended(long sentNanos) {
     boolean isNew = !isGranted;
     boolean wasOverdue = isOverdue();
     failures = 0;
     isGranted = true;
-    renewedNanos = asked;
-    long untilDue = asked + ttl.toNanos() / 3 - loop.nanos();
+    renewedNanos = sentNanos;
+    long untilDue = sentNanos + ttl.toNanos() / 3 - loop.nanos();
     next = loop.after(Duration.ofNanos(Math.max(untilDue, ttl.toNanos() / 100)), this::renew);
     if (isNew) {
       listener.granted();
@@ -179,10 +199,12 @@ public final class LeaseKeeper {
     }
   }
 
-  /** One renewal at a time. */
+  /**
+   * Sends a hedged renewal. The next one is scheduled only when this one has completed.
+   */
   private void renew() {
     long renewed = id;
-    long asked = loop.nanos();
+    long sentNanos = loop.nanos();
     var unused =
         client
             .hedged(
@@ -190,19 +212,19 @@ public final class LeaseKeeper {
                 LeaseKeepAliveRequest.newBuilder().setID(renewed).build(),
                 ttl.dividedBy(10))
             .whenComplete(
-                (answer, failed) -> {
+                (response, failed) -> {
                   if (isClosed || id != renewed) {
                     return;
                   }
                   if (failed != null) {
                     failures++;
-                    next = loop.again(pauses, failures, this::renew);
-                  } else if (answer.getTTL() > 0) {
+                    next = loop.again(backoff, failures, this::renew);
+                  } else if (response.getTTL() > 0) {
                     // grpc-proxy reports the remaining time if its own renewal has failed.
-                    lives(
-                        asked
+                    onExtended(
+                        sentNanos
                             - TimeUnit.SECONDS.toNanos(
-                                Math.max(0, ttl.toSeconds() - answer.getTTL())));
+                                Math.max(0, ttl.toSeconds() - response.getTTL())));
                     listener.renewed(renewed);
                   } else {
                     log.warn("registry.lease.ended lease={}", Long.toHexString(id));
@@ -211,7 +233,9 @@ public final class LeaseKeeper {
                 });
   }
 
-  /** The lease is gone, as a failed request has said. */
+  /**
+   * Replaces a lease that etcd has reported as not found, if it is still the current one.
+   */
   public void ended(long lease) {
     if (isGranted && id == lease && !isClosed) {
       replace();
@@ -232,7 +256,9 @@ public final class LeaseKeeper {
             });
   }
 
-  /** Ends the lease, with its keys; the future completes when that is done or given up. */
+  /**
+   * Revokes the lease, which deletes its keys. The future completes normally even if that fails.
+   */
   public CompletableFuture<Void> close() {
     if (isClosed) {
       return CompletableFuture.completedFuture(null);
@@ -246,6 +272,6 @@ public final class LeaseKeeper {
     return client
         .call(
             LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(lease).build())
-        .handle((answer, failed) -> null);
+        .handle((response, failed) -> null);
   }
 }

@@ -12,9 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the keys under this process's lease that it no longer owns. A restore from a backup, or a
- * write that a frozen member applies late, brings such keys back, and the renewals would then keep
- * a released lock taken for ever. Used on the {@link EventLoop}.
+ * Deletes orphaned keys: those that are attached to this process's lease, but that it no longer owns. A restore from a backup, or a delayed write on a suspended member, can resurrect a deleted key. Lease renewals would then keep a released lock held forever. Used on the {@link EventLoop}.
  */
 public final class LeaseSweeper {
   private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
@@ -29,7 +27,7 @@ public final class LeaseSweeper {
   private long sweptNanos;
 
   /**
-   * Creates a sweeper that acts after each interruption, and otherwise once per {@code interval}.
+   * Creates a sweeper that runs after each possible etcd outage, and otherwise once per {@code interval}.
    */
   public LeaseSweeper(
       EventLoop loop, EtcdClient client, Duration interval, Supplier<Set<ByteString>> owned) {
@@ -40,13 +38,15 @@ public final class LeaseSweeper {
     sweptNanos = loop.nanos();
   }
 
-  /** Called after each renewal. A failed sweep is itself an interruption, and so is repeated. */
+  /**
+   * Sweeps if necessary; call it after each renewal. A sweep that cannot reach etcd counts as an outage, so it is retried after the next renewal.
+   */
   public void sweepIfDue(long lease) {
-    Duration pause =
-        client.hasUnansweredWrite() && interval.compareTo(ALERT_INTERVAL) > 0
+    Duration dueAfter =
+        client.hasTimedOutWrite() && interval.compareTo(ALERT_INTERVAL) > 0
             ? ALERT_INTERVAL
             : interval;
-    if (interruptions == client.interruptions() && loop.nanos() - sweptNanos < pause.toNanos()) {
+    if (interruptions == client.interruptions() && loop.nanos() - sweptNanos < dueAfter.toNanos()) {
       return;
     }
     interruptions = client.interruptions();

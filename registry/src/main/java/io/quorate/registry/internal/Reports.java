@@ -3,9 +3,13 @@ package io.quorate.registry.internal;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 
-/** What is counted of the connection to etcd. Any thread. */
+/**
+ * Receives metrics about the connection to etcd. Implementations must be thread-safe.
+ */
 public interface Reports {
-  /** Nothing is counted. */
+  /**
+   * Discards all metrics.
+   */
   Reports NONE =
       new Reports() {
         @Override
@@ -15,9 +19,13 @@ public interface Reports {
         public void diverged() {}
       };
 
-  /** A request was answered, or has failed. */
+  /**
+   * Records a completed request, whether it succeeded or failed.
+   */
   void answered(MethodDescriptor<?, ?> method, Status status);
 
-  /** A copy of keys was not like those in etcd. */
+  /**
+   * Records that a {@link KeyMirror} has diverged from etcd.
+   */
   void diverged();
 }

@@ -6,7 +6,9 @@ import io.quorate.etcd.api.TxnResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notices that etcd has gone back to an earlier revision, as after a restore. Used on the loop. */
+/**
+ * Detects that etcd's revision has decreased, as it does after a restore. Used on the event loop.
+ */
 final class Revisions {
   private static final Logger log = LoggerFactory.getLogger(EtcdClient.class);
 
@@ -16,17 +18,15 @@ final class Revisions {
     return highest;
   }
 
-  void saw(long revision) {
+  void observe(long revision) {
     highest = Math.max(highest, revision);
   }
 
   /**
-   * Returns whether a response shows that etcd went back. Only linearizable requests can, because a
-   * member may lag behind.
-   *
+   * Returns whether a response has a lower revision than one seen before its request was sent. Only linearizable responses prove a regression, since others may come from a lagging member.
    * @param before the {@link #highest} revision when the request was sent
    */
-  boolean wentBack(long before, Object response) {
+  boolean detectRegression(long before, Object response) {
     long revision =
         switch (response) {
           case RangeResponse range -> range.getHeader().getRevision();
@@ -35,7 +35,7 @@ final class Revisions {
           default -> 0;
         };
     if (revision == 0 || revision >= Math.min(before, highest)) {
-      saw(revision);
+      observe(revision);
       return false;
     }
     log.error(

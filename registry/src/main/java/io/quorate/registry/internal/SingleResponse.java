@@ -12,7 +12,9 @@ import java.util.concurrent.CompletableFuture;
  * A call that ends with its first response, or after a timeout. Its future completes on the loop.
  */
 final class SingleResponse<R> extends ClientCall.Listener<R> {
-  /** etcd's errors that callers tell apart by their code. */
+  /**
+   * The status codes of the etcd errors that callers distinguish, by error message.
+   */
   private static final Map<String, Status> CODES =
       Map.of(
           "invalid auth token",
@@ -71,7 +73,7 @@ final class SingleResponse<R> extends ClientCall.Listener<R> {
     try {
       call.halfClose();
     } catch (IllegalStateException cancelled) {
-      // The response has crossed the timeout.
+      // The timeout cancelled the call just as the response arrived.
     }
   }
 
@@ -95,7 +97,9 @@ final class SingleResponse<R> extends ClientCall.Listener<R> {
         });
   }
 
-  /** grpc-proxy passes on only the text of an error. */
+  /**
+   * Restores the status code of an error, since etcd's grpc-proxy forwards only the message.
+   */
   private static Status restoreCode(Status status) {
     Status known =
         status.getCode() == Status.Code.UNKNOWN

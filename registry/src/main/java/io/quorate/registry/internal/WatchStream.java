@@ -40,7 +40,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Used on the {@link EventLoop}.
  */
 final class WatchStream extends ClientCall.Listener<WatchResponse> {
-  /** Successful unary requests postpone the heartbeat, to at most this many times the silence. */
+  /**
+   * Successful unary requests postpone the heartbeat, by at most this multiple of the timeout.
+   */
   private static final int POSTPONEMENT_MAX = 4;
 
   /** The id under which heartbeats are sent; those of real watchers count up from 1. */
@@ -57,7 +59,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     void received(long watcher, WatchResponse response);
 
     /**
-     * Offers to create a rejected watcher on a stream with a new token; returns whether it does.
+     * Retries a rejected watcher on a new stream with a fresh token; returns false if it declines.
      */
     boolean retries(long watcher);
 
@@ -74,7 +76,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   private final EventLoop loop;
   private final EtcdClient client;
   private final EtcdClient.Member member;
-  private final Duration silence;
+  private final Duration livenessTimeout;
   private final long intervalNanos;
   private final Owner owner;
   private final ClientCall<WatchRequest, WatchResponse> call;
@@ -90,7 +92,9 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   /** Whether the server uses the requested ids; null before the first confirmation. */
   private @Nullable Boolean keepsIds;
 
-  /** Built once, for the key of the first watcher: the user is permitted to read that. */
+  /**
+   * The heartbeat request. It uses the first watcher's key, which the user has permission to read.
+   */
   private @Nullable WatchRequest heartbeat;
 
   private Timers.Timer timer = () -> {};
@@ -106,16 +110,16 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   /**
    * Creates a stream that is not started yet.
    *
-   * @param silence the longest time for which a hanging member goes unnoticed
+   * @param livenessTimeout the longest time for which a hanging member goes unnoticed
    */
   WatchStream(
-      EventLoop loop, EtcdClient client, EtcdClient.Member member, Duration silence, Owner owner) {
+      EventLoop loop, EtcdClient client, EtcdClient.Member member, Duration livenessTimeout, Owner owner) {
     this.loop = loop;
     this.client = client;
     this.member = member;
-    this.silence = silence;
+    this.livenessTimeout = livenessTimeout;
     this.owner = owner;
-    intervalNanos = silence.toNanos() / 3 * 2;
+    intervalNanos = livenessTimeout.toNanos() / 3 * 2;
     // Events are handled on the transport's thread, which saves waking another one.
     call =
         member
@@ -150,7 +154,9 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     }
   }
 
-  /** A watcher that is not confirmed yet is cancelled when it is. */
+  /**
+   * Cancels a watcher. If its creation is still pending, it is cancelled upon confirmation.
+   */
   void cancel(long watcher) {
     watchers.remove(watcher);
     Long id = serverIds.remove(watcher);
@@ -180,11 +186,11 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     long sinceHeartbeat = now - heartbeatNanos;
     long untilDue =
         Math.min(
-            intervalNanos - Math.min(sinceHeartbeat, now - client.answeredNanos()),
-            POSTPONEMENT_MAX * silence.toNanos() - sinceHeartbeat);
+            intervalNanos - Math.min(sinceHeartbeat, now - client.lastResponseNanos()),
+            POSTPONEMENT_MAX * livenessTimeout.toNanos() - sinceHeartbeat);
     if (isAwaitingResponse) {
       end("silent");
-      fail(Status.UNAVAILABLE.withDescription("the watch stream was silent for " + silence));
+      fail(Status.UNAVAILABLE.withDescription("the watch stream was silent for " + livenessTimeout));
     } else if (untilDue > 0) {
       checkAfter(untilDue);
     } else if (watchers.isEmpty()) {
@@ -194,13 +200,13 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
       heartbeatNanos = now;
       isAwaitingResponse = true;
       sendHeartbeat();
-      checkAfter(silence.toNanos() - intervalNanos);
+      checkAfter(livenessTimeout.toNanos() - intervalNanos);
     }
   }
 
   private void sendHeartbeat() {
     if (!creating.isEmpty()) {
-      return; // The outstanding response serves as the heartbeat's.
+      return; // The response to the pending creation serves as the heartbeat.
     }
     // etcd logs a warning for each creation with an expired token, but not for a progress request.
     if (isTokenExpired
@@ -231,7 +237,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   }
 
   private void receive(WatchResponse response) {
-    // A watcher whose creation has no response is stale, however many events the others get.
+    // While a creation is pending, events for other watchers do not prove the stream healthy.
     if (response.getCreated() || creating.isEmpty() || creating.getLast() == HEARTBEAT_ID) {
       isAwaitingResponse = false;
     }

@@ -36,8 +36,7 @@ public final class Watches implements AutoCloseable {
     void connected(boolean isConnected);
 
     /**
-     * Reports a reconnection, right after {@link #connected}. etcd may have been restored in
-     * between, so that the events continue another history than the one that the listener knows.
+     * Reports a reconnection, right after {@link #connected}. etcd may have been restored from a backup in the meantime, so the listener should verify its state before it trusts further events.
      */
     default void resumed() {}
 
@@ -57,7 +56,9 @@ public final class Watches implements AutoCloseable {
 
     private boolean isConnected;
 
-    /** Whether the listener has been told {@link #isConnected} at least once. */
+    /**
+     * Whether the connection state has been reported to the listener at least once.
+     */
     private boolean isReported;
 
     /** Whether the watcher was added to an open stream, whose token may have expired. */
@@ -298,7 +299,7 @@ public final class Watches implements AutoCloseable {
         List<Event> events = List.copyOf(watcher.fragments);
         watcher.fragments.clear();
         watcher.next = events.getLast().getKv().getModRevision() + 1;
-        client.revisions().saw(watcher.next - 1);
+        client.revisions().observe(watcher.next - 1);
         watcher.listener.changed(events);
       }
     }

@@ -90,9 +90,9 @@ public final class RegistryTool {
         .formatted(reason == null ? "" : ": " + reason);
   }
 
-  private static <T> T await(CompletableFuture<T> answer)
+  private static <T> T await(CompletableFuture<T> result)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    return result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   void run(List<String> words) throws InterruptedException, ExecutionException, TimeoutException {

@@ -17,7 +17,7 @@ class GrpcHealthTest {
 
   @Test
   @Timeout(300)
-  void a_server_is_asked_for_itself_and_for_each_of_its_services() throws Exception {
+  void the_check_reports_the_health_of_a_server_or_of_one_service() throws Exception {
     HealthStatusManager health = new HealthStatusManager();
     String name = InProcessServerBuilder.generateName();
     Server server =
@@ -27,7 +27,7 @@ class GrpcHealthTest {
     GrpcHealth orders = new GrpcHealth(channel, "Orders", LIMIT);
 
     assertThat(whole.getAsBoolean()).isTrue();
-    assertThat(orders.getAsBoolean()).isFalse(); // Unknown.
+    assertThat(orders.getAsBoolean()).isFalse(); // The service is not registered yet.
     health.setStatus("Orders", ServingStatus.SERVING);
     assertThat(orders.getAsBoolean()).isTrue();
     health.setStatus("Orders", ServingStatus.NOT_SERVING);

@@ -25,7 +25,7 @@ class PickerTest {
   /** 500 calls a second. */
   private Duration betweenCalls = Duration.ofMillis(2);
 
-  private static final Duration USUAL = Duration.ofMillis(10);
+  private static final Duration NORMAL_LATENCY = Duration.ofMillis(10);
 
   private final SimWorld world = new SimWorld(7);
   private final Duration[] latency = new Duration[SERVERS];
@@ -39,7 +39,7 @@ class PickerTest {
   private final List<Picker.Choice> servers = new ArrayList<>();
 
   PickerTest() {
-    Arrays.fill(latency, USUAL);
+    Arrays.fill(latency, NORMAL_LATENCY);
     Arrays.fill(result, Status.OK);
     for (int i = 0; i < SERVERS; i++) {
       servers.add(
@@ -151,13 +151,13 @@ class PickerTest {
       caller.run();
     }
     while (servers.stream().anyMatch(each -> each.load().inFlight() > 0)) {
-      world.advance(USUAL);
+      world.advance(NORMAL_LATENCY);
     }
   }
 
   @ParameterizedTest(name = "{0} callers")
   @ValueSource(ints = {1, 2, 4, 16, 64, 500})
-  void weights_are_shares_of_the_traffic(int callers) {
+  void traffic_is_proportional_to_the_weights(int callers) {
     int[][] cases = {{80, 20}, {99, 1}, {1, 2, 3}, {100, 100, 100, 100, 20}};
     // Constant latencies; usual variation; a long tail together with 1 % errors.
     double[][] services = {{0, 0}, {0.5, 0}, {1, 0.01}};
@@ -196,7 +196,7 @@ class PickerTest {
   }
 
   @Test
-  void the_weight_zero_gets_calls_only_if_all_have_it() {
+  void a_server_with_weight_zero_gets_calls_only_if_all_weights_are_zero() {
     weigh(0, 0, 1);
     near = 2;
     run(Duration.ofSeconds(10));
@@ -216,13 +216,13 @@ class PickerTest {
     runCallers(callers, 5_000, 0.3, 0);
     assertThat(share(0)).isLessThan(0.02);
 
-    latency[0] = USUAL.multipliedBy(20);
+    latency[0] = NORMAL_LATENCY.multipliedBy(20);
     result[0] = Status.OK;
     runCallers(callers, 20_000, 0.3, 0);
     runCallers(callers, 5_000, 0.3, 0);
     assertThat(share(0)).isLessThan(0.05);
 
-    latency[0] = USUAL;
+    latency[0] = NORMAL_LATENCY;
     runCallers(callers, 20_000, 0.3, 0);
     runCallers(callers, 5_000, 0.3, 0);
     assertThat(share(0)).isGreaterThan(0.97);
@@ -250,7 +250,7 @@ class PickerTest {
   }
 
   @Test
-  void a_new_server_gets_its_share_little_by_little() {
+  void a_new_server_ramps_up_to_its_share() {
     servers.set(
         0, new Picker.Choice(new Numbered(0), new Load(world.ticker()), 100, world.nanos()));
     run(Duration.ofSeconds(3));
@@ -261,14 +261,14 @@ class PickerTest {
   }
 
   @Test
-  void a_server_that_fails_at_once_attracts_no_calls() {
+  void a_server_that_fails_fast_gets_few_calls() {
     run(Duration.ofSeconds(10));
     latency[0] = Duration.ofMillis(1);
     result[0] = Status.UNAVAILABLE;
     run(Duration.ofSeconds(2));
     run(Duration.ofSeconds(10));
     assertThat(share(0)).isLessThan(0.05);
-    latency[0] = USUAL;
+    latency[0] = NORMAL_LATENCY;
     result[0] = Status.OK;
     run(Duration.ofSeconds(10));
     run(Duration.ofSeconds(10));
@@ -276,16 +276,18 @@ class PickerTest {
   }
 
   @Test
-  void a_server_that_hangs_is_left_before_it_answers() {
+  void a_hanging_server_is_avoided_before_any_of_its_calls_completes() {
     run(Duration.ofSeconds(10));
     latency[0] = Duration.ofMinutes(1);
     run(Duration.ofSeconds(10));
     assertThat(inFlight[0]).isLessThan(20);
   }
 
-  /** Each call that it spends on a server that hangs waits for a second. */
+  /**
+   * Each call to a hanging server fails at its deadline of one second.
+   */
   @Test
-  void a_client_with_few_calls_leaves_servers_that_hang_too() {
+  void a_low_traffic_client_also_avoids_hanging_servers() {
     for (int i = 0; i < 2; i++) {
       latency[i] = Duration.ofSeconds(1);
       result[i] = Status.DEADLINE_EXCEEDED;
@@ -302,7 +304,7 @@ class PickerTest {
     run(Duration.ofSeconds(1));
     run(Duration.ofSeconds(10));
     assertThat(share(0) + share(1)).isGreaterThan(0.95);
-    Arrays.fill(latency, 0, 2, USUAL.multipliedBy(20));
+    Arrays.fill(latency, 0, 2, NORMAL_LATENCY.multipliedBy(20));
     run(Duration.ofSeconds(5));
     run(Duration.ofSeconds(10));
     assertThat(share(0) + share(1)).isLessThan(0.5);
@@ -324,7 +326,7 @@ class PickerTest {
   }
 
   @Test
-  void a_stream_without_messages_drives_no_calls_away() {
+  void an_idle_stream_does_not_count_as_latency() {
     run(Duration.ofSeconds(10));
     ClientStreamTracer quiet = begin(servers.getFirst().load().streams());
     world.advance(Duration.ofMinutes(10));
@@ -334,9 +336,11 @@ class PickerTest {
     quiet.streamClosed(Status.OK);
   }
 
-  /** Also at a client that has only streams. */
+  /**
+   * A client that makes only streaming calls must also detect a recovery.
+   */
   @Test
-  void a_stream_shows_that_a_server_is_well_again() {
+  void response_headers_on_a_stream_mark_a_server_as_recovered() {
     Load load = servers.getFirst().load();
     begin(load.streams()).streamClosed(Status.UNAVAILABLE);
     assertThat(load.isFailing()).isTrue();
@@ -346,7 +350,7 @@ class PickerTest {
 
   @Test
   void a_slower_server_gets_fewer_calls() {
-    latency[0] = USUAL.multipliedBy(4);
+    latency[0] = NORMAL_LATENCY.multipliedBy(4);
     run(Duration.ofSeconds(5));
     run(Duration.ofSeconds(10));
     assertThat(share(0)).isLessThan(0.12);

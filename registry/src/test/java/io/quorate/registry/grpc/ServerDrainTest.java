@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ServerDrainTest {
   @Test
-  void a_client_that_does_not_leave_delays_the_end_by_15_seconds() {
+  void continuing_calls_delay_the_shutdown_by_at_most_15_seconds() {
     SimWorld world = new SimWorld(1);
     ServerDrain drain = new ServerDrain(world.ticker(), Duration.ofSeconds(2));
     long since = world.nanos();

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class EtcdClientTest {
-  /** One that waits before it connects again. */
-  private static final class Waiting extends ManagedChannel {
+  /**
+   * A channel that is in reconnect backoff.
+   */
+  private static final class BackingOffChannel extends ManagedChannel {
     ConnectivityState state = ConnectivityState.TRANSIENT_FAILURE;
     int resets;
 
@@ -37,7 +39,7 @@ class EtcdClientTest {
 
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-      return new Unanswered<>();
+      return new EmptyCall<>();
     }
 
     @Override
@@ -71,8 +73,10 @@ class EtcdClientTest {
     }
   }
 
-  /** Ends in good order, but without an answer. */
-  private static final class Unanswered<Q, R> extends ClientCall<Q, R> {
+  /**
+   * A call that closes with status OK but delivers no response.
+   */
+  private static final class EmptyCall<Q, R> extends ClientCall<Q, R> {
     @Override
     public void start(Listener<R> listener, Metadata headers) {
       listener.onClose(Status.OK, new Metadata());
@@ -92,20 +96,20 @@ class EtcdClientTest {
   }
 
   @Test
-  void a_call_that_ends_without_an_answer_fails() {
+  void a_call_that_closes_without_a_response_fails() {
     SimWorld world = new SimWorld(1);
     EventLoop loop = new EventLoop(world.timers(), world.ticker(), 1);
     EtcdClient client =
         new EtcdClient(
-            loop, List.of(new Waiting()), List.of(), null, Duration.ofSeconds(1), Reports.NONE);
+            loop, List.of(new BackingOffChannel()), List.of(), null, Duration.ofSeconds(1), Reports.NONE);
     assertThat(client.call(KVGrpc.getRangeMethod(), RangeRequest.getDefaultInstance()))
         .isCompletedExceptionally();
   }
 
   @Test
-  void a_member_that_was_away_is_tried_when_a_request_is_due() {
+  void a_request_resets_the_reconnect_backoff_of_a_failed_channel() {
     SimWorld world = new SimWorld(1);
-    Waiting channel = new Waiting();
+    BackingOffChannel channel = new BackingOffChannel();
     EventLoop loop = new EventLoop(world.timers(), world.ticker(), 1);
     EtcdClient client =
         new EtcdClient(

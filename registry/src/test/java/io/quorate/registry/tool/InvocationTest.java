@@ -13,7 +13,7 @@ class InvocationTest {
   }
 
   @Test
-  void options_may_stand_anywhere() {
+  void options_may_appear_in_any_position() {
     Invocation parsed =
         parse(Map.of(), "--json", "show", "--etcd", "http://a:1,b:2", "orders", "--namespace", "x");
     assertThat(parsed.words()).containsExactly("show", "orders");
@@ -33,7 +33,7 @@ class InvocationTest {
   }
 
   @Test
-  void wrong_options_are_refused_with_their_name() {
+  void invalid_options_are_rejected_by_name() {
     Map<List<String>, String> wrong =
         Map.of(
             List.of("list", "--etc", "x"), "--etc: unknown option",

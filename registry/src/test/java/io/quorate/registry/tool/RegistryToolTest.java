@@ -27,11 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class RegistryToolTest {
   /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
-  private static final RegistryConfig PATIENT =
+  private static final RegistryConfig LONG_TIMEOUTS =
       RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
 
   private final EtcdFake etcd = EtcdFake.start();
-  private final Registry registry = Registry.connect(EtcdAddress.of(etcd.channel()), PATIENT);
+  private final Registry registry = Registry.connect(EtcdAddress.of(etcd.channel()), LONG_TIMEOUTS);
 
   @BeforeEach
   void register() {
@@ -49,9 +49,9 @@ class RegistryToolTest {
 
   private String run(boolean isJson, String... words) throws Exception {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    // Each command is a process of its own.
+    // A new registry per command, since each normally runs in its own process.
     try (PrintStream out = new PrintStream(printed, true, UTF_8);
-        Registry own = Registry.connect(EtcdAddress.of(etcd.channel()), PATIENT)) {
+        Registry own = Registry.connect(EtcdAddress.of(etcd.channel()), LONG_TIMEOUTS)) {
       new RegistryTool(own, out, isJson).run(List.of(words));
     }
     return printed.toString(UTF_8).strip();
@@ -103,7 +103,7 @@ class RegistryToolTest {
   }
 
   @Test
-  void wrong_commands_are_refused() {
+  void invalid_commands_are_rejected() {
     for (List<String> wrong :
         List.of(
             List.<String>of(),

@@ -5,24 +5,22 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells when the clients of a server have left: when no call has ended for two seconds after the
- * server was marked as draining.
+ * Waits for the clients of a draining server to move away. They are assumed to have done so once no request has completed for two seconds.
  */
 final class ClientDrain {
   private static final Duration QUIET = Duration.ofSeconds(2);
 
   private final Ticker ticker;
-  private final Duration longest;
+  private final Duration timeout;
   private volatile long lastCallNanos;
 
   /**
-   * For one server.
-   *
-   * @param longest how long to wait for clients that do not leave
+   * Creates a drain for one server.
+   * @param timeout the maximum time to wait
    */
-  ClientDrain(Ticker ticker, Duration longest) {
+  ClientDrain(Ticker ticker, Duration timeout) {
     this.ticker = ticker;
-    this.longest = longest;
+    this.timeout = timeout;
     lastCallNanos = ticker.nanos();
   }
 
@@ -31,24 +29,25 @@ final class ClientDrain {
   }
 
   /**
-   * How long to wait still.
-   *
+   * Returns the remaining time to wait.
    * @param sinceNanos when the server was marked as draining
    */
   Duration left(long sinceNanos) {
     long waitedNanos = ticker.nanos() - sinceNanos;
     long quietNanos = Math.max(lastCallNanos - sinceNanos, 0) + QUIET.toNanos();
-    return Duration.ofNanos(Math.max(0, Math.min(quietNanos, longest.toNanos()) - waitedNanos));
+    return Duration.ofNanos(Math.max(0, Math.min(quietNanos, timeout.toNanos()) - waitedNanos));
   }
 
-  /** Waits for the clients; an interrupt ends that, and stays set. */
+  /**
+   * Blocks until the drain is over. If interrupted, returns early with the interrupt flag set.
+   */
   void await() {
     long since = ticker.nanos();
     try {
       for (Duration left = left(since); !left.isZero(); left = left(since)) {
         TimeUnit.NANOSECONDS.sleep(left.toNanos());
       }
-    } catch (InterruptedException hurry) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }

@@ -12,10 +12,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Lets the first call to a service succeed: the load balancer waits until an instance is known, but
- * not longer than for one call to etcd. Later calls do not wait.
- *
- * <p>Spring Cloud makes one such configuration for each service that is called.
+ * Makes Spring Cloud LoadBalancer wait for the initial discovery of a service, so that the first call does not fail on an empty instance list. The wait ends when an instance is serving, or after one etcd request timeout. Later calls do not wait.
+ * 
+ * <p>Spring Cloud instantiates this configuration once for each service that is called.
  */
 final class FirstAnswer {
   @Bean
@@ -24,32 +23,32 @@ final class FirstAnswer {
       @Override
       public Object postProcessAfterInitialization(Object bean, String name) {
         return bean instanceof ServiceInstanceListSupplier supplier
-            ? new Waiting(supplier, views.getObject())
+            ? new AwaitingSupplier(supplier, views.getObject())
             : bean;
       }
     };
   }
 
-  private static final class Waiting extends DelegatingServiceInstanceListSupplier {
+  private static final class AwaitingSupplier extends DelegatingServiceInstanceListSupplier {
     private final ServiceViews views;
 
-    Waiting(ServiceInstanceListSupplier supplier, ServiceViews views) {
+    AwaitingSupplier(ServiceInstanceListSupplier supplier, ServiceViews views) {
       super(supplier);
       this.views = views;
     }
 
-    private Flux<List<ServiceInstance>> then(Flux<List<ServiceInstance>> instances) {
+    private Flux<List<ServiceInstance>> afterDiscovery(Flux<List<ServiceInstance>> instances) {
       return Mono.defer(() -> Mono.fromFuture(views.known(getServiceId()))).thenMany(instances);
     }
 
     @Override
     public Flux<List<ServiceInstance>> get() {
-      return then(getDelegate().get());
+      return afterDiscovery(getDelegate().get());
     }
 
     @Override
     public Flux<List<ServiceInstance>> get(@SuppressWarnings("rawtypes") Request request) {
-      return then(getDelegate().get(request));
+      return afterDiscovery(getDelegate().get(request));
     }
   }
 }

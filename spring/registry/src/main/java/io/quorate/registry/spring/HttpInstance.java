@@ -7,9 +7,8 @@ import java.util.Map;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * An instance as Spring Cloud sees it.
- *
- * @param scheme {@code http} or {@code https}; one of its ports has this name
+ * Adapts an {@link Instance} to Spring Cloud's {@link ServiceInstance}.
+ * @param scheme {@code http} or {@code https}, which is also the name of the port to use
  */
 record HttpInstance(Instance instance, String scheme) implements ServiceInstance {
   @Override
@@ -49,7 +48,9 @@ record HttpInstance(Instance instance, String scheme) implements ServiceInstance
     return URI.create(scheme + "://" + getHost() + ":" + getPort());
   }
 
-  /** Has the zone and the weight too, where Spring Cloud's load balancers look for them. */
+  /**
+   * Returns the metadata plus the zone and weight, which Spring Cloud's load balancers read from it.
+   */
   @Override
   public Map<String, String> getMetadata() {
     Map<String, String> all = new HashMap<>(instance.metadata());

@@ -5,14 +5,14 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
 
-/** The same for applications that use reactive clients. */
+/**
+ * Adapts {@link RegistryDiscoveryClient} to Spring Cloud's reactive discovery interface.
+ */
 final class ReactiveRegistryDiscoveryClient implements ReactiveDiscoveryClient {
   private final DiscoveryClient client;
 
   /**
-   * A client.
-   *
-   * @param client must not block
+   * Wraps a discovery client, which must not block.
    */
   ReactiveRegistryDiscoveryClient(DiscoveryClient client) {
     this.client = client;

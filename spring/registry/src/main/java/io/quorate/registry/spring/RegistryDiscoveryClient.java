@@ -7,13 +7,15 @@ import java.util.stream.Stream;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** Shows Spring Cloud the instances that take calls by HTTP. Never waits for etcd. */
+/**
+ * A Spring Cloud discovery client for serving instances with an HTTP port. Never waits for etcd.
+ */
 final class RegistryDiscoveryClient implements DiscoveryClient {
   private final ServiceViews views;
 
   RegistryDiscoveryClient(ServiceViews views) {
     this.views = views;
-    var unused = views.names(); // etcd's answer is there when somebody asks.
+    var unused = views.names(); // Prefetches the names for getServices.
   }
 
   @Override

@@ -48,7 +48,9 @@ record RegistryProperties(
     @DefaultValue("100") int weight,
     @DefaultValue("15s") Duration drain) {
 
-  /** Checks all values now, so that a wrong one ends the start and not a later call. */
+  /**
+   * Validates all values eagerly, so that an invalid one fails the startup and not a later call.
+   */
   RegistryProperties {
     if ((user == null) != (password == null)) {
       throw new IllegalArgumentException(
@@ -81,7 +83,9 @@ record RegistryProperties(
     return directory == null ? result : result.directory(directory);
   }
 
-  /** Without the password. */
+  /**
+   * Omits the password.
+   */
   @Override
   public String toString() {
     return "quorate.registry: %s %s".formatted(etcd, toConfig());

@@ -85,7 +85,9 @@ final class RegistryPropertySource
                         .formatted(name, timeout)));
   }
 
-  /** Each version is a source of its own, because Spring Boot caches the names of a source. */
+  /**
+   * Creates a new source for each version, because Spring Boot caches a source's property names.
+   */
   private MapPropertySource source() {
     return new MapPropertySource(NAME, Map.copyOf(entries));
   }

@@ -24,7 +24,7 @@ import org.springframework.web.context.support.RequestHandledEvent;
  * <pre>
  * web server listens      STARTING
  * application is ready    SERVING
- * application is closed   DRAINING; waits for the clients while all of it still works
+ * application is closed   DRAINING; waits for clients to move away while all beans still run
  * web server has stopped  the registration is closed
  * </pre>
  *
@@ -98,13 +98,13 @@ final class ServerRegistration implements SmartLifecycle, AutoCloseable {
   void changed(AvailabilityChangeEvent<ReadinessState> event) {
     if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
       wasServing = true;
-      show(Instance.Status.SERVING);
+      setStatus(Instance.Status.SERVING);
     } else if (wasServing) {
-      show(Instance.Status.DRAINING);
+      setStatus(Instance.Status.DRAINING);
     }
   }
 
-  private void show(Instance.Status status) {
+  private void setStatus(Instance.Status status) {
     Registration present = registration;
     if (present != null) {
       present.update(instance -> instance.status(status));
@@ -113,11 +113,13 @@ final class ServerRegistration implements SmartLifecycle, AutoCloseable {
 
   /** Spring MVC publishes an event for each completed request. */
   @EventListener
-  void answered(RequestHandledEvent event) {
+  void onRequestHandled(RequestHandledEvent event) {
     drain.called();
   }
 
-  /** Before any other part is stopped or refuses work: calls may need all of them. */
+  /**
+   * Drains clients before any other bean stops, since their requests may still need those beans.
+   */
   @EventListener
   @Order(Ordered.HIGHEST_PRECEDENCE)
   void closing(ContextClosedEvent event) {
@@ -143,7 +145,7 @@ final class ServerRegistration implements SmartLifecycle, AutoCloseable {
   public void stop() {
     isRunning = false;
     Registration present = registration;
-    show(Instance.Status.DRAINING);
+    setStatus(Instance.Status.DRAINING);
     if (wasServing && present != null && present.published().isDone()) {
       drain.await();
     }
@@ -154,7 +156,9 @@ final class ServerRegistration implements SmartLifecycle, AutoCloseable {
     return isRunning;
   }
 
-  /** For operators: whether others can see the instance. */
+  /**
+   * Describes the state of the registration for the health endpoint.
+   */
   String state() {
     Registration present = registration;
     return switch (lastEvent) {

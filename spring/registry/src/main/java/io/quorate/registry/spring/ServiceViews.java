@@ -13,33 +13,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * One view for each service that the application has asked for.
- *
+ * Caches one view for each service that the application has looked up.
+ * 
  * <p><b>Threads.</b> All methods may be called by any thread; none waits for etcd.
  */
 final class ServiceViews implements AutoCloseable {
   private final Registry registry;
-  private final Map<String, Followed> services = new ConcurrentHashMap<>();
-  private final AtomicBoolean isAsking = new AtomicBoolean();
+  private final Map<String, CachedView> services = new ConcurrentHashMap<>();
+  private final AtomicBoolean isRefreshing = new AtomicBoolean();
   private volatile SortedSet<String> names = new TreeSet<>();
 
   /**
-   * A service.
-   *
-   * @param known completes when an instance takes calls, or when the time for that is over
+   * The view of one service.
+   * @param known completes when an instance is serving, or on a timeout
    */
-  private record Followed(ServiceView view, CompletableFuture<Void> known) {}
+  private record CachedView(ServiceView view, CompletableFuture<Void> known) {}
 
   ServiceViews(Registry registry) {
     this.registry = registry;
   }
 
-  private Followed follow(String service) {
+  private CachedView lookUp(String service) {
     return services.computeIfAbsent(
         service,
         name -> {
           ServiceView view = registry.view(name);
-          return new Followed(
+          return new CachedView(
               view,
               view.when(now -> !now.serving().isEmpty())
                   .thenAccept(first -> {})
@@ -49,25 +48,28 @@ final class ServiceViews implements AutoCloseable {
   }
 
   ServiceSnapshot current(String service) {
-    return follow(service).view().current();
+    return lookUp(service).view().current();
   }
 
   /**
-   * Completes when {@link #current} has an instance that takes calls; in any case as long after the
-   * first question as one call to etcd may take.
+   * Completes when the service has a serving instance, or at the latest one etcd request timeout after its first lookup.
    */
   CompletableFuture<Void> known(String service) {
-    return follow(service).known().copy();
+    return lookUp(service).known().copy();
   }
 
-  /** What the application has asked for so far. */
+  /**
+   * Returns a snapshot of each service that has been looked up.
+   */
   List<ServiceSnapshot> all() {
     return services.values().stream().map(each -> each.view().current()).toList();
   }
 
-  /** The names of all services when etcd last answered; asks it again, for the next time. */
+  /**
+   * Returns the cached service names, and starts refreshing them in the background.
+   */
   SortedSet<String> names() {
-    if (isAsking.compareAndSet(false, true)) {
+    if (isRefreshing.compareAndSet(false, true)) {
       var unused =
           registry
               .services()
@@ -76,7 +78,7 @@ final class ServiceViews implements AutoCloseable {
                     if (failed == null) {
                       names = found;
                     }
-                    isAsking.set(false);
+                    isRefreshing.set(false);
                   });
     }
     return names;

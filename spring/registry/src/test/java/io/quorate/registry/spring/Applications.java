@@ -27,19 +27,25 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** Applications as their users start them, and an etcd without sockets that all of them use. */
+/**
+ * Starts Spring Boot applications that share one in-memory etcd.
+ */
 final class Applications implements AutoCloseable {
   /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
-  static final RegistryConfig PATIENT = RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
+  static final RegistryConfig LONG_TIMEOUTS = RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
 
   final EtcdFake etcd = EtcdFake.start();
 
-  /** What other processes see. */
-  final Registry others = Registry.connect(EtcdAddress.of(etcd.channel()), PATIENT);
+  /**
+   * A separate registry, which stands for other processes.
+   */
+  final Registry others = Registry.connect(EtcdAddress.of(etcd.channel()), LONG_TIMEOUTS);
 
   private final List<ConfigurableApplicationContext> started = new ArrayList<>();
 
-  /** Has a web server that answers with its port. */
+  /**
+   * An application whose web server responds with its port.
+   */
   @SpringBootConfiguration(proxyBeanMethods = false)
   @EnableAutoConfiguration
   @RestController
@@ -51,12 +57,14 @@ final class Applications implements AutoCloseable {
     }
 
     @GetMapping("/")
-    String answer() {
+    String respond() {
       return environment.getRequiredProperty("local.server.port");
     }
   }
 
-  /** Calls others. */
+  /**
+   * An application that calls services through Spring Cloud LoadBalancer.
+   */
   @SpringBootConfiguration
   @EnableAutoConfiguration
   static class Client {
@@ -100,7 +108,7 @@ final class Applications implements AutoCloseable {
 
   /** Starts an application that is given this etcd as a bean, and a long timeout for it. */
   ConfigurableApplicationContext start(SpringApplicationBuilder application, String... properties) {
-    RegistryConfigCustomizer patient = config -> config.timeout(PATIENT.timeout());
+    RegistryConfigCustomizer patient = config -> config.timeout(LONG_TIMEOUTS.timeout());
     ApplicationContextInitializer<ConfigurableApplicationContext> beans =
         context -> {
           context.getBeanFactory().registerSingleton("etcdAddress", EtcdAddress.of(etcd.channel()));
@@ -109,7 +117,9 @@ final class Applications implements AutoCloseable {
     return startAlone(application.initializers(beans), properties);
   }
 
-  /** Starts an application that finds its etcd by its properties. */
+  /**
+   * Starts an application without the shared etcd's address bean.
+   */
   ConfigurableApplicationContext startAlone(
       SpringApplicationBuilder application, String... properties) {
     ConfigurableApplicationContext context =

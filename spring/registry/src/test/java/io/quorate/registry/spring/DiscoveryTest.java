@@ -29,14 +29,16 @@ class DiscoveryTest {
     applications.others.register(instance).published().join();
   }
 
-  /** As Spring Cloud shows it, once the view has read etcd. */
+  /**
+   * Returns the instances from Spring Cloud's discovery client, once the view has read etcd.
+   */
   private static List<ServiceInstance> found(ConfigurableApplicationContext client, String name) {
     client.getBean(ServiceViews.class).known(name).join();
     return client.getBean(DiscoveryClient.class).getInstances(name);
   }
 
   @Test
-  void an_instance_is_shown_with_all_that_clients_choose_by() {
+  void a_discovered_instance_has_its_address_zone_weight_and_metadata() {
     Instance instance = Instance.of("orders", "10.0.0.1").zone("eu-1a").metadata("version", "2");
     register(instance.port("http", 8080));
     ServiceInstance seen = found(applications.client(), "orders").getFirst();
@@ -51,7 +53,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void https_is_preferred_and_addresses_of_ipv6_have_brackets() {
+  void https_is_preferred_and_ipv6_addresses_have_brackets() {
     register(Instance.of("orders", "fd00::1").port("http", 80).port("https", 443));
     ServiceInstance seen = found(applications.client(), "orders").getFirst();
     assertThat(seen.isSecure()).isTrue();
@@ -59,7 +61,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void only_instances_that_take_calls_by_http_are_shown() {
+  void only_serving_instances_with_an_http_port_are_discovered() {
     register(Instance.of("orders", "10.0.0.1").port("grpc", 8443));
     register(Instance.of("orders", "10.0.0.2").port("http", 80).status(Instance.Status.DRAINING));
     register(Instance.of("orders", "10.0.0.3").port("http", 80));
@@ -77,7 +79,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void reactive_clients_see_the_same() {
+  void the_reactive_client_returns_the_same_instances() {
     register(Instance.of("orders", "10.0.0.1").port("http", 80));
     ConfigurableApplicationContext context = applications.client();
     List<ServiceInstance> expected = found(context, "orders");
@@ -94,7 +96,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void calls_stay_in_the_zone_where_the_application_wants_that() {
+  void calls_stay_in_the_zone_if_zone_preference_is_configured() {
     ConfigurableApplicationContext near =
         applications.server("quorate.registry.drain=0s", "quorate.registry.zone=eu-1a");
     applications.server("quorate.registry.drain=0s", "quorate.registry.zone=eu-1b");

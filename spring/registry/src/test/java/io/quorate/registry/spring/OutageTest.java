@@ -24,7 +24,9 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** With an etcd on the loopback interface that is stopped. */
+/**
+ * Tests applications during an outage of an embedded etcd node.
+ */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OutageTest {
 
@@ -63,7 +65,7 @@ class OutageTest {
     assertThat(server.getBean(DiscoveryClient.class).getInstances("orders")).isEmpty();
 
     try (EtcdNode etcd = EtcdNode.start(data, port);
-        Registry others = Registry.connect(EtcdAddress.of(etcd.endpoint()), Applications.PATIENT)) {
+        Registry others = Registry.connect(EtcdAddress.of(etcd.endpoint()), Applications.LONG_TIMEOUTS)) {
       others.view("orders").when(now -> now.serving().size() == 1).join();
       server.close();
     }
@@ -71,7 +73,7 @@ class OutageTest {
 
   @Tag("integration")
   @Test
-  void calls_go_on_when_etcd_is_killed() throws IOException {
+  void calls_continue_when_etcd_is_killed() throws IOException {
     EtcdNode etcd = EtcdNode.temporary();
     ConfigurableApplicationContext server =
         start(Applications.Server.class, WebApplicationType.SERVLET, etcd.endpoint());

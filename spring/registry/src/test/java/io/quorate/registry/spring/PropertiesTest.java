@@ -36,13 +36,13 @@ class PropertiesTest {
           weight=-1       | weight: -1 (expected: 0..10000)
           drain=-1s       | drain: PT-1S (expected: >= 0)
           """)
-  void a_wrong_value_ends_the_start(String property, String message) {
+  void an_invalid_value_fails_the_startup(String property, String message) {
     assertThatThrownBy(() -> applications.client("quorate.registry." + property))
         .hasRootCauseMessage(message);
   }
 
   @Test
-  void etcd_must_be_named() {
+  void the_etcd_property_is_required() {
     assertThatThrownBy(
             () ->
                 applications.startAlone(
@@ -72,7 +72,7 @@ class PropertiesTest {
             .config();
     assertThat(config)
         .isEqualTo(
-            Applications.PATIENT
+            Applications.LONG_TIMEOUTS
                 .namespace("shop")
                 .ttl(Duration.ofSeconds(5))
                 .zone("eu-1a")

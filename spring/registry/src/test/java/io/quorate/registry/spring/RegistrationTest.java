@@ -29,7 +29,7 @@ class RegistrationTest {
   }
 
   @Test
-  void a_server_is_registered_with_its_true_port() {
+  void a_server_is_registered_with_its_actual_port() {
     ConfigurableApplicationContext context =
         applications.server(
             "quorate.registry.zone=eu-1a",
@@ -47,7 +47,7 @@ class RegistrationTest {
   }
 
   @Test
-  void it_takes_calls_only_when_the_application_is_ready() {
+  void an_instance_is_serving_only_while_the_application_is_ready() {
     CompletableFuture<List<Instance>> seen = new CompletableFuture<>();
     ApplicationListener<ApplicationStartedEvent> during =
         event -> seen.complete(orders.when(now -> !now.instances().isEmpty()).join().instances());
@@ -71,7 +71,7 @@ class RegistrationTest {
   }
 
   @Test
-  void a_registry_of_the_application_wins_and_outlives_the_registration() {
+  void a_user_defined_registry_bean_is_used_and_outlives_the_registration() {
     Registry own = applications.others;
     ConfigurableApplicationContext context =
         applications.startAlone(

@@ -49,15 +49,15 @@ class ShutdownTest {
     ConfigurableApplicationContext second = applications.server("quorate.registry.drain=0s");
     orders.when(now -> now.serving().size() == 2).join();
     ConfigurableApplicationContext client = applications.client();
-    Set<Integer> answered = new HashSet<>();
-    await().until(() -> answered.add(Applications.call(client)) && answered.size() == 2);
+    Set<Integer> respondingPorts = new HashSet<>();
+    await().until(() -> respondingPorts.add(Applications.call(client)) && respondingPorts.size() == 2);
 
-    AtomicBoolean isOver = new AtomicBoolean();
+    AtomicBoolean isStopped = new AtomicBoolean();
     CompletableFuture<Long> calls =
         CompletableFuture.supplyAsync(
             () -> {
               long count = 0;
-              while (!isOver.get()) {
+              while (!isStopped.get()) {
                 var unused = Applications.call(client);
                 count++;
               }
@@ -71,13 +71,15 @@ class ShutdownTest {
       var unused = late.get().retrieve().toBodilessEntity();
     }
     end.join();
-    isOver.set(true);
+    isStopped.set(true);
     assertThat(calls.join()).isPositive();
     assertThat(Applications.call(client)).isEqualTo(Applications.port(second));
   }
 
-  /** A part of an application that looks at the world when it is stopped. */
-  private record Part(int phase, AtomicBoolean running, Runnable stopped)
+  /**
+   * A lifecycle bean that runs a callback when its phase is stopped.
+   */
+  private record LifecycleProbe(int phase, AtomicBoolean running, Runnable stopped)
       implements SmartLifecycle {
     @Override
     public int getPhase() {
@@ -103,26 +105,26 @@ class ShutdownTest {
 
   @Test
   @Tag("repeat")
-  void clients_leave_before_any_part_stops_and_the_registration_ends_last() throws IOException {
+  void clients_are_drained_before_any_bean_stops_and_deregistration_comes_last() throws IOException {
     List<String> seen = new CopyOnWriteArrayList<>();
     List<Long> stoppedNanos = new CopyOnWriteArrayList<>();
     int port = Applications.freePort();
-    Runnable look =
+    Runnable recordState =
         () -> {
           stoppedNanos.add(System.nanoTime());
-          String answer;
+          String serverState;
           try {
             var unused =
                 RestClient.create("http://127.0.0.1:" + port).get().retrieve().toBodilessEntity();
-            answer = "answers";
+            serverState = "answers";
           } catch (ResourceAccessException refused) {
-            answer = "is gone";
+            serverState = "is gone";
           }
           // Read from etcd itself: a view may be behind.
           boolean isRegistered = applications.others.services().join().contains("orders");
           ServiceSnapshot drained = orders.when(now -> now.serving().isEmpty()).join();
           Instance.Status status = drained.instances().getFirst().status();
-          seen.add("%s, registered: %s, %s".formatted(answer, isRegistered, status));
+          seen.add("%s, registered: %s, %s".formatted(serverState, isRegistered, status));
         };
     int afterServer = WebServerApplicationContext.START_STOP_LIFECYCLE_PHASE - 1;
     SpringApplicationBuilder application =
@@ -131,8 +133,8 @@ class ShutdownTest {
                 context -> {
                   var beans = context.getBeanFactory();
                   beans.registerSingleton(
-                      "first", new Part(SmartLifecycle.DEFAULT_PHASE, new AtomicBoolean(), look));
-                  beans.registerSingleton("last", new Part(afterServer, new AtomicBoolean(), look));
+                      "first", new LifecycleProbe(SmartLifecycle.DEFAULT_PHASE, new AtomicBoolean(), recordState));
+                  beans.registerSingleton("last", new LifecycleProbe(afterServer, new AtomicBoolean(), recordState));
                 });
     ConfigurableApplicationContext context = applications.start(application, "server.port=" + port);
     orders.when(now -> now.serving().size() == 1).join();
@@ -150,7 +152,7 @@ class ShutdownTest {
   }
 
   @Test
-  void a_client_that_does_not_leave_delays_the_end_by_its_limit() {
+  void continuing_requests_delay_the_shutdown_only_until_the_drain_timeout() {
     AtomicLong seconds = new AtomicLong();
     ClientDrain drain =
         new ClientDrain(() -> seconds.get() * 1_000_000_000, Duration.ofSeconds(15));
