@@ -14,8 +14,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client: runs one operation after the other, each at the node that it believes to be the leader,
- * or at any node.
+ * A simulated client that runs one operation at a time. It usually contacts the last known leader, and sometimes a random node.
  */
 final class Client implements SimClient {
   private final World world;
@@ -23,32 +22,34 @@ final class Client implements SimClient {
   private final List<SimNode> nodes;
   private final Workload workload;
   private final SplittableRandom random;
-  private long patienceNanos;
+  private long timeoutNanos;
   private final long thinkNanos;
   private final Runnable done;
   private boolean stopped;
 
-  /** The number of the current operation; answers to earlier ones are ignored. */
+  /**
+   * The sequence number of the current operation. Late responses to earlier operations are ignored.
+   */
   private long operation;
 
   private long leader;
 
   /** The node of the last operation. */
-  private long asked;
+  private long lastContacted;
 
   Client(
       World world,
       int id,
       List<SimNode> nodes,
       Workload workload,
-      long patienceNanos,
+      long timeoutNanos,
       long thinkNanos,
       Runnable done) {
     this.world = world;
     this.id = id;
     this.nodes = nodes;
     this.workload = workload;
-    this.patienceNanos = patienceNanos;
+    this.timeoutNanos = timeoutNanos;
     this.thinkNanos = thinkNanos;
     this.done = done;
     random = world.stream("client " + id);
@@ -60,11 +61,10 @@ final class Client implements SimClient {
   }
 
   /**
-   * Sets the time-out. The final check needs a short one, because a node that is not a member never
-   * answers a read.
+   * Sets the operation timeout. The final liveness check needs a short one, because a node that is not a member never responds to a read.
    */
-  void patience(long nanos) {
-    patienceNanos = nanos;
+  void timeout(long nanos) {
+    timeoutNanos = nanos;
   }
 
   void stop() {
@@ -132,10 +132,10 @@ final class Client implements SimClient {
   @Override
   public void propose(byte[] command, Consumer<Outcome> then) {
     SimNode node = target();
-    asked = node.id();
-    BiConsumer<byte[], Throwable> told = begin(then);
-    if (!node.propose(command, told)) {
-      told.accept(new byte[0], new RaftException.Refused(Refusal.NOT_LEADER, 0));
+    lastContacted = node.id();
+    BiConsumer<byte[], Throwable> callback = begin(then);
+    if (!node.propose(command, callback)) {
+      callback.accept(new byte[0], new RaftException.Refused(Refusal.NOT_LEADER, 0));
     }
   }
 
@@ -147,19 +147,19 @@ final class Client implements SimClient {
           case 1 -> leader(true);
           default -> target();
         };
-    asked = node.id();
-    BiConsumer<byte[], Throwable> told = begin(then);
-    if (!node.read(lookup, told)) {
-      told.accept(new byte[0], new RaftException.Refused(Refusal.NOT_LEADER, 0));
+    lastContacted = node.id();
+    BiConsumer<byte[], Throwable> callback = begin(then);
+    if (!node.read(lookup, callback)) {
+      callback.accept(new byte[0], new RaftException.Refused(Refusal.NOT_LEADER, 0));
     }
   }
 
   private BiConsumer<byte[], Throwable> begin(Consumer<Outcome> then) {
-    long mine = ++operation;
-    world.after(patienceNanos, () -> end(mine, new Outcome.Unknown(), then));
+    long operationId = ++operation;
+    world.after(timeoutNanos, () -> end(operationId, new Outcome.Unknown(), then));
     return (result, failure) -> {
       Outcome outcome = outcome(result, failure);
-      world.after(1 + random.nextLong(1_000_000), () -> end(mine, outcome, then));
+      world.after(1 + random.nextLong(1_000_000), () -> end(operationId, outcome, then));
     };
   }
 
@@ -169,7 +169,7 @@ final class Client implements SimClient {
     }
     if (failure instanceof RaftException.Refused refused) {
       // A leader that refuses a proposal may be stepping down: ask another node next.
-      leader = refused.leader() == asked ? 0 : refused.leader();
+      leader = refused.leader() == lastContacted ? 0 : refused.leader();
       return new Outcome.NotDone();
     }
     return failure instanceof RaftException.Superseded
@@ -177,8 +177,8 @@ final class Client implements SimClient {
         : new Outcome.Unknown();
   }
 
-  private void end(long mine, Outcome outcome, Consumer<Outcome> then) {
-    if (mine != operation) {
+  private void end(long operationId, Outcome outcome, Consumer<Outcome> then) {
+    if (operationId != operation) {
       return;
     }
     operation++;
@@ -187,7 +187,7 @@ final class Client implements SimClient {
     } else if (outcome instanceof Outcome.Unknown) {
       leader = 0;
     }
-    world.note("client", id, mine, outcome instanceof Outcome.Done ? 1 : 0);
+    world.note("client", id, operationId, outcome instanceof Outcome.Done ? 1 : 0);
     then.accept(outcome);
     think();
   }

@@ -25,12 +25,16 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a simulation. */
+/**
+ * One run of a simulation. It builds the group, applies load while injecting faults, then ends the faults and checks liveness and linearizability.
+ */
 final class Run {
   /** The time in which a group without faults must converge, in election timeouts. */
-  private static final long REST_MAX = 60;
+  private static final long CONVERGENCE_TIMEOUTS = 60;
 
-  /** How many entries a leader sends at least within an election timeout. */
+  /**
+   * The minimum catch-up rate that is expected of a follower, in entries per election timeout.
+   */
   private static final long ENTRIES_PER_TIMEOUT = 10;
 
   private static final Linearizability<Register.Content> REGISTERS =
@@ -45,19 +49,19 @@ final class Run {
   private final List<SimNode> nodes = new ArrayList<>();
   private final List<Client> clients = new ArrayList<>();
   private final Chaos chaos;
-  private final Shape shape;
+  private final RandomConfig randomConfig;
   private final long electionNanos;
   private long operations;
 
   Run(RaftSimulation plan) {
     this.plan = plan;
     world = new World(plan.seed(), plan.reader());
-    shape = new Shape(world.stream("shape"));
-    electionNanos = shape.electionNanos();
+    randomConfig = new RandomConfig(world.stream("shape"));
+    electionNanos = randomConfig.electionNanos();
     Faults faults =
         plan.faults() != null
             ? plan.faults()
-            : Faults.swarm(world.stream("faults"), electionNanos, shape.driftMax());
+            : Faults.swarm(world.stream("faults"), electionNanos, randomConfig.driftMax());
     judge = new Judge(world);
     tolerance = new Tolerance(nodes, judge);
     network = new SimNetwork(world, faults.network());
@@ -72,7 +76,7 @@ final class Run {
               network,
               judge,
               counts,
-              shape.node(id),
+              randomConfig.node(id),
               disk(id, habits),
               mark,
               plan.machines(),
@@ -109,14 +113,14 @@ final class Run {
     clients.forEach(Client::begin);
     chaos.begin();
     world.runUntil(plan.faultyNanos());
-    rest();
+    checkLiveness();
     if (plan.faults() == null && world.found().isEmpty()) {
       new SingleFaults(world, network, nodes, electionNanos).run(!plan.hasRealStores());
     }
-    judgeHistory();
+    checkLinearizability();
     if (plan.faults() == null && plan.seed() % 8 == 0 && world.found().isEmpty()) {
       clients.forEach(Client::stop);
-      new TwoGroups(world, shape, counts).run();
+      new TwoGroups(world, randomConfig, counts).run();
     }
     return new SimulationReport(
         plan.seed(),
@@ -140,33 +144,35 @@ final class Run {
    * Ends the faults and checks liveness: without proposals all nodes must converge, and then
    * operations must succeed.
    */
-  private void rest() {
+  private void checkLiveness() {
     clients.forEach(Client::stop);
     world.note("calm", 0, 0, 0);
     chaos.end();
-    String unrest = await(REST_MAX + missing() / ENTRIES_PER_TIMEOUT, this::unrest);
-    if (unrest != null) {
-      world.violate("comes-to-rest", unrest);
+    String convergenceProblem = await(CONVERGENCE_TIMEOUTS + maxLag() / ENTRIES_PER_TIMEOUT, this::convergenceProblem);
+    if (convergenceProblem != null) {
+      world.violate("comes-to-rest", convergenceProblem);
       return;
     }
     long before = operations;
-    clients.getFirst().patience(electionNanos);
+    clients.getFirst().timeout(electionNanos);
     clients.getFirst().begin();
     long agreed = judge.agreed().lastIndex();
-    String idle = await(REST_MAX, () -> operations > before ? null : "no operation succeeds");
+    String idle = await(CONVERGENCE_TIMEOUTS, () -> operations > before ? null : "no operation succeeds");
     if (idle == null) {
       // Answering reads is not enough: the leader must be able to commit entries.
       idle =
           await(
-              REST_MAX, () -> judge.agreed().lastIndex() > agreed ? null : "no entry is committed");
+              CONVERGENCE_TIMEOUTS, () -> judge.agreed().lastIndex() > agreed ? null : "no entry is committed");
     }
     if (idle != null) {
       world.violate("works-again", idle);
     }
   }
 
-  /** How many entries the last node lacks: it may have to get them one at a time. */
-  private long missing() {
+  /**
+   * Returns how many committed entries the most lagging node is missing. It needs extra time to converge, because it may receive them one at a time.
+   */
+  private long maxLag() {
     long last =
         nodes.stream()
             .mapToLong(node -> node.isUp() ? node.status().lastIndex() : 0)
@@ -176,7 +182,7 @@ final class Run {
   }
 
   /** Checks that the whole history of the clients is linearizable. */
-  private void judgeHistory() {
+  private void checkLinearizability() {
     if (world.found().isPresent()) {
       return;
     }
@@ -189,24 +195,23 @@ final class Run {
     }
   }
 
-  private interface Question {
-    @Nullable String ask();
+  private interface Check {
+    @Nullable String problem();
   }
 
   /**
-   * Waits until {@code question} returns null, for at most {@code timeouts} election timeouts;
-   * returns its last answer.
+   * Advances time until {@code condition} reports no problem, for at most {@code timeouts} election timeouts. Returns the remaining problem, or null if there is none or an invariant was violated in the meantime.
    */
-  private @Nullable String await(long timeouts, Question question) {
-    String answer = question.ask();
-    for (long i = 0; i < timeouts && answer != null && world.found().isEmpty(); i++) {
+  private @Nullable String await(long timeouts, Check condition) {
+    String problem = condition.problem();
+    for (long i = 0; i < timeouts && problem != null && world.found().isEmpty(); i++) {
       world.runUntil(world.nowNanos() + electionNanos);
-      answer = question.ask();
+      problem = condition.problem();
     }
-    return world.found().isPresent() ? null : answer;
+    return world.found().isPresent() ? null : problem;
   }
 
-  private @Nullable String unrest() {
+  private @Nullable String convergenceProblem() {
     SimNode leader = null;
     for (SimNode node : nodes) {
       if (node.isUp()
@@ -220,7 +225,7 @@ final class Run {
       return "there is no leader";
     }
     Status best = leader.status();
-    String members = Members.unrest(nodes, best.membership(), judge.losses());
+    String members = MembershipCheck.convergenceProblem(nodes, best.membership(), judge.losses());
     if (members != null) {
       return members;
     }

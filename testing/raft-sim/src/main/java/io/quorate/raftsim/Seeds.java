@@ -15,20 +15,18 @@ final class Seeds {
   private Seeds() {}
 
   /**
-   * Runs seeds {@code first} to {@code first + many - 1}.
-   *
-   * @param violationsMax stops after this many violations, once the running seeds have ended; the
-   *     lowest seeds with a violation are always included
-   * @param plan creates the simulation of a seed
+   * Runs {@code count} consecutive seeds, starting with {@code first}.
+   * @param violationsMax the number of violations after which no further batch of seeds is started; the lowest failing seeds are always included
+   * @param plan creates the simulation for a seed
    */
   static Totals run(
-      long first, long many, int threads, int violationsMax, LongFunction<RaftSimulation> plan) {
+      long first, long count, int threads, int violationsMax, LongFunction<RaftSimulation> plan) {
     Totals totals = new Totals();
     try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
       List<Future<SimulationReport>> batch = new ArrayList<>();
-      for (long at = 0; at < many && totals.violations().size() < violationsMax; ) {
+      for (long at = 0; at < count && totals.violations().size() < violationsMax; ) {
         batch.clear();
-        for (int i = 0; i < 8 * threads && at < many; i++, at++) {
+        for (int i = 0; i < 8 * threads && at < count; i++, at++) {
           long seed = first + at;
           batch.add(pool.submit(() -> plan.apply(seed).run()));
         }

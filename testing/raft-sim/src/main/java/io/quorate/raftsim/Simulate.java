@@ -20,11 +20,11 @@ public final class Simulate {
 
   private final long seeds;
   private final long from;
-  private final boolean one;
+  private final boolean singleSeed;
   private final int nodes;
   private final long seconds;
   private final int threads;
-  private final boolean first;
+  private final boolean stopAtFirst;
   private final boolean trace;
   private final @Nullable Path history;
   private final String store;
@@ -46,7 +46,7 @@ public final class Simulate {
                 "--threads"),
             List.of("--first", "--trace"));
     parsed.expect();
-    one = parsed.value("--seed").isPresent();
+    singleSeed = parsed.value("--seed").isPresent();
     seeds = parsed.number("--seeds", 1, Long.MAX_VALUE, 200);
     long firstSeed = parsed.number("--from", Long.MIN_VALUE, Long.MAX_VALUE, 1);
     from = parsed.number("--seed", Long.MIN_VALUE, Long.MAX_VALUE, firstSeed);
@@ -56,13 +56,13 @@ public final class Simulate {
         (int)
             parsed.number(
                 "--threads", 1, Integer.MAX_VALUE, Runtime.getRuntime().availableProcessors());
-    first = parsed.isOn("--first");
+    stopAtFirst = parsed.isOn("--first");
     trace = parsed.isOn("--trace");
     store =
         Arguments.oneOf(
             "--store", parsed.value("--store").orElse("mixed"), "model", "wal", "mixed");
     history = parsed.value("--history").map(Path::of).orElse(null);
-    if (history != null && !one) {
+    if (history != null && !singleSeed) {
       throw new IllegalArgumentException("--history: without --seed (expected: with --seed)");
     }
   }
@@ -92,7 +92,7 @@ public final class Simulate {
       return;
     }
     long began = Ticker.system().nanos();
-    Totals totals = command.one ? command.runOne() : command.runAll();
+    Totals totals = command.singleSeed ? command.runOne() : command.runAll();
     System.out.println(totals);
     System.out.printf(
         "took %.2f min on %d threads, trace %016x%n",
@@ -111,7 +111,7 @@ public final class Simulate {
   }
 
   private Totals runAll() {
-    return Seeds.run(from, seeds, threads, first ? 1 : VIOLATIONS_MAX, this::plan);
+    return Seeds.run(from, seeds, threads, stopAtFirst ? 1 : VIOLATIONS_MAX, this::plan);
   }
 
   private Totals runOne() {
@@ -130,7 +130,7 @@ public final class Simulate {
 
   private RaftSimulation plan(long seed) {
     RaftSimulation run = simulations.get().seed(seed);
-    // Mostly three nodes: five are needed for few mistakes, and cost twice as much.
+    // Most seeds use three nodes, because few bugs need five and those runs take twice as long.
     run.nodes(nodes != 0 ? nodes : seed % 4 == 0 ? 5 : 3);
     // Every sixth seed uses the real store, which takes as much time as all the others together.
     run.realStores(store.equals("wal") || (store.equals("mixed") && seed % 6 == 5));

@@ -10,20 +10,24 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Puts one fault on a group that is well and under load, and checks that it does what it should
- * about it.
+ * Injects a single fault into a healthy group under load, and checks how the group reacts. A leader whose disk is full must be replaced. A leader that is sending a slow snapshot must retain the entries after it, or the follower would immediately need another snapshot.
  */
 record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long electionNanos) {
-  /** In election timeouts. */
-  private static final int PATIENCE = 12;
+  /**
+   * How long to wait for a reaction, in election timeouts.
+   */
+  private static final int WAIT_TIMEOUTS = 12;
 
-  /** Does nothing with a group that cannot do without one voter. */
-  void run(boolean canFillAtOnce) {
+  /**
+   * Runs one of the two scenarios, unless the group cannot tolerate the failure of a voter.
+   * @param diskFillsImmediately whether a full disk takes effect immediately; with the real store it does not, because segments are preallocated
+   */
+  void run(boolean diskFillsImmediately) {
     SimNode leader = nodes.stream().filter(SingleFaults::leads).findFirst().orElse(null);
     if (leader == null || leader.status().failuresTolerated().orElse(0) < 1) {
       return;
     }
-    if (canFillAtOnce && world.stream("single fault").nextBoolean()) {
+    if (diskFillsImmediately && world.stream("single fault").nextBoolean()) {
       fillDisk(leader);
     } else {
       slowSnapshot(leader);
@@ -43,7 +47,7 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
 
   private void fillDisk(SimNode leader) {
     leader.disk().full(true);
-    if (!within(PATIENCE, () -> !leads(leader) && nodes.stream().anyMatch(SingleFaults::leads))) {
+    if (!within(WAIT_TIMEOUTS, () -> !leads(leader) && nodes.stream().anyMatch(SingleFaults::leads))) {
       world.violate(
           "leader-has-room", "node " + leader.id() + " has a full disk, and no other node leads");
     }
@@ -54,13 +58,13 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
     SimNode follower = nodes.get((int) before.membership().voters().without(leader.id()).at(0) - 1);
     follower.crash();
     boolean isBehind =
-        within(PATIENCE, () -> compactsBeyond(leader, follower.status().lastIndex()));
-    boolean[] travels = {false};
-    network.holdSnapshots(world.nowNanos() + 3 * PATIENCE * electionNanos, () -> travels[0] = true);
+        within(WAIT_TIMEOUTS, () -> compactsBeyond(leader, follower.status().lastIndex()));
+    boolean[] transferStarted = {false};
+    network.holdSnapshots(world.nowNanos() + 3 * WAIT_TIMEOUTS * electionNanos, () -> transferStarted[0] = true);
     follower.start();
-    if (isBehind && within(PATIENCE, () -> travels[0])) {
+    if (isBehind && within(WAIT_TIMEOUTS, () -> transferStarted[0])) {
       long sent = leader.status().snapshot().index();
-      if (within(PATIENCE, () -> compactsBeyond(leader, sent))
+      if (within(WAIT_TIMEOUTS, () -> compactsBeyond(leader, sent))
           && leads(leader)
           && leader.status().hardState().equals(before.hardState())) {
         world.violate(
@@ -71,6 +75,9 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
     }
   }
 
+  /**
+   * Returns whether the node has compacted its log beyond {@code index} or is down. Otherwise requests a snapshot, so that it will compact further.
+   */
   private static boolean compactsBeyond(SimNode node, long index) {
     return node.status().baseIndex() > index || !node.onLoop(Replica::snapshotNow);
   }

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The sums of many reports. */
+/**
+ * Aggregates the reports of many simulation runs.
+ */
 final class Totals {
   private final List<Violation> violations = new ArrayList<>();
   private long seeds;

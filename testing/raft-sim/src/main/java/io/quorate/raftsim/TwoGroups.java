@@ -28,12 +28,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Checks what random faults cannot, on two new groups with equal memberships and no other faults:
- * that a node of one is refused by the other, and that leadership follows the state machines.
+ * Runs scripted scenarios that random faults do not cover, on two new groups with the same node ids. <ul> <li>If the state machines of all nodes are slow, no election takes place. <li>If only the leader's state machine is stuck, writes still complete. <li>A node that is moved from one group into the other is rejected: its state does not change, and it causes no election. </ul>
  */
 final class TwoGroups {
   private final World world;
-  private final Shape shape;
+  private final RandomConfig randomConfig;
   private final Counts counts;
   private final SplittableRandom random;
 
@@ -68,8 +67,8 @@ final class TwoGroups {
                 new Counts(),
                 ReplicaConfig.of(
                     CoreConfig.builder(id)
-                        .electionTimeout(Duration.ofNanos(shape.electionNanos()))
-                        .heartbeatInterval(Duration.ofNanos(shape.electionNanos() / 4))
+                        .electionTimeout(Duration.ofNanos(randomConfig.electionNanos()))
+                        .heartbeatInterval(Duration.ofNanos(randomConfig.electionNanos() / 4))
                         .build(),
                     0),
                 new ModelDisk(world, id, DiskHabits.calm()),
@@ -97,32 +96,32 @@ final class TwoGroups {
         leader()
             .propose(
                 new byte[1], (result, failure) -> isDone.compareAndSet(false, failure == null));
-        pass(1);
+        advance(1);
       }
       require(isDone.get(), "answers-writes", "no write is answered although a majority could");
     }
   }
 
-  TwoGroups(World world, Shape shape, Counts counts) {
+  TwoGroups(World world, RandomConfig randomConfig, Counts counts) {
     this.world = world;
-    this.shape = shape;
+    this.randomConfig = randomConfig;
     this.counts = counts;
     random = world.stream("two groups");
   }
 
   void run() {
     Group home = new Group();
-    slowEverywhere(home);
-    home.leader().stallMachine(100 * shape.electionNanos());
+    stallAllMachines(home);
+    home.leader().stallMachine(100 * randomConfig.electionNanos());
     home.write();
     home.nodes.forEach(node -> node.stallMachine(0));
     transplant(new Group(), home);
   }
 
-  private void slowEverywhere(Group group) {
+  private void stallAllMachines(Group group) {
     long term = group.term();
-    group.nodes.forEach(node -> node.stallMachine(12 * shape.electionNanos()));
-    pass(14);
+    group.nodes.forEach(node -> node.stallMachine(12 * randomConfig.electionNanos()));
+    advance(14);
     require(group.term() == term, "stable-leader", "a delay on every node has caused an election");
   }
 
@@ -132,23 +131,23 @@ final class TwoGroups {
       other.leader().onLoop(replica -> replica.transfer(0, new CompletableFuture<>()));
       other.write();
     }
-    pass(1);
+    advance(1);
     int place = (int) (home.leader().id() % 3);
-    SimNode stranger = other.nodes.get(place);
+    SimNode foreignNode = other.nodes.get(place);
     home.nodes.get(place).crash();
     other.nodes.stream()
-        .filter(node -> !node.equals(stranger) || random.nextBoolean())
+        .filter(node -> !node.equals(foreignNode) || random.nextBoolean())
         .forEach(SimNode::crash);
-    stranger.start();
-    home.network.join(stranger.id(), stranger);
+    foreignNode.start();
+    home.network.join(foreignNode.id(), foreignNode);
     home.nodes.stream().filter(SimNode::isUp).forEach(node -> other.network.join(node.id(), node));
     counts.fault("foreign");
 
-    Status before = stranger.status();
+    Status before = foreignNode.status();
     long term = home.term();
-    pass(5);
+    advance(5);
     home.write();
-    Status after = stranger.status();
+    Status after = foreignNode.status();
     require(
         after.lastIndex() == before.lastIndex()
             && after.hardState().equals(before.hardState())
@@ -159,8 +158,8 @@ final class TwoGroups {
         home.term() == term, "histories-apart", "a node of another group has caused an election");
   }
 
-  private void pass(int timeouts) {
-    world.runUntil(world.nowNanos() + timeouts * shape.electionNanos());
+  private void advance(int timeouts) {
+    world.runUntil(world.nowNanos() + timeouts * randomConfig.electionNanos());
   }
 
   private void require(boolean holds, String invariant, String otherwise) {

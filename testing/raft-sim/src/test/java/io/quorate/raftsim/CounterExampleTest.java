@@ -92,7 +92,7 @@ final class CounterExampleTest {
 
                               @Override
                               public void restore(InputStream in) {
-                                // Forgotten.
+                                // The deliberate bug: the snapshot is ignored.
                               }
                             })
                     .seed(seed)

@@ -9,11 +9,13 @@ import io.quorate.testkit.linearizability.Operation.Outcome;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What clients have seen is judged as a whole. */
+/**
+ * Tests that the clients' history is recorded and checked for linearizability.
+ */
 final class HistoryTest {
 
   @Test
-  void a_run_leaves_the_history_of_its_registers() {
+  void a_run_records_the_history_of_its_operations() {
     RaftSimulation run = RaftSimulation.ofRegisters().seed(7);
     SimulationReport report = run.run().requireSound();
     History history = run.workload().history();
@@ -24,7 +26,7 @@ final class HistoryTest {
   }
 
   @Test
-  void a_history_without_an_order_is_a_violation() {
+  void a_history_that_is_not_linearizable_is_a_violation() {
     Operation write = operation("put", 5L, null, 1, 2);
     Operation stale = operation("get", null, null, 3, 4);
     RegisterWorkload registers = new RegisterWorkload();

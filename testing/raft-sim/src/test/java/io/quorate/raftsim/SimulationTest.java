@@ -12,7 +12,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whole groups, by seed. */
+/**
+ * Runs complete simulations of Raft groups with fixed seeds.
+ */
 final class SimulationTest {
   private static RaftSimulation mixed(long seed) {
     return RaftSimulation.ofRegisters()
@@ -23,23 +25,27 @@ final class SimulationTest {
 
   @Tag("integration")
   @Test
-  void nothing_is_violated_whatever_goes_wrong() {
+  void no_invariant_is_violated_under_random_faults() {
     Totals totals = Seeds.run(1, 160, 2, 10, SimulationTest::mixed);
 
     assertThat(totals.violations()).isEmpty();
     assertThat(totals.seeds()).isEqualTo(160);
   }
 
-  /** Each finds a mistake of {@code testing/mutants} that hundreds of seeds before it do not. */
+  /**
+   * Each of these seeds detects a bug in {@code testing/mutants} that hundreds of lower seeds miss.
+   */
   @Tag("integration")
   @Test
-  void seeds_that_find_rare_mistakes_find_none() {
+  void seeds_that_expose_rare_bugs_pass() {
     for (long seed : new long[] {176, 208, 283, 713, 1513}) {
       mixed(seed).run().requireSound();
     }
   }
 
-  /** Its last full disk would be freed while the final check has filled the same one. */
+  /**
+   * With this seed, the timer that ends the last disk-full fault fires after the final check has filled the same disk.
+   */
   @Tag("integration")
   @Test
   void a_fault_that_has_ended_does_not_disturb_the_final_checks() {
@@ -47,7 +53,7 @@ final class SimulationTest {
   }
 
   @Test
-  void the_same_seed_is_the_same_run() {
+  void the_same_seed_reproduces_the_same_run() {
     for (long seed : new long[] {3, 4, 5}) {
       SimulationReport first = mixed(seed).run();
 
@@ -58,18 +64,18 @@ final class SimulationTest {
 
   @Tag("integration")
   @Test
-  void a_reader_and_the_number_of_threads_change_nothing() {
-    List<String> words = new ArrayList<>();
-    SimulationReport read = mixed(7).trace(words::add).run();
+  void tracing_and_the_number_of_threads_do_not_affect_the_result() {
+    List<String> lines = new ArrayList<>();
+    SimulationReport read = mixed(7).trace(lines::add).run();
 
     assertThat(read).isEqualTo(mixed(7).run());
-    assertThat(words).hasSizeGreaterThan(1_000);
+    assertThat(lines).hasSizeGreaterThan(1_000);
     assertThat(Seeds.run(1, 12, 1, 10, SimulationTest::mixed).hash())
         .isEqualTo(Seeds.run(1, 12, 3, 10, SimulationTest::mixed).hash());
   }
 
   @Test
-  void without_faults_clients_get_done_what_they_ask() {
+  void without_faults_there_is_one_election_and_operations_succeed() {
     SimulationReport report = RaftSimulation.ofRegisters().faults(Faults.none()).run();
 
     assertThat(report.requireSound().crashes()).isZero();
@@ -78,7 +84,7 @@ final class SimulationTest {
   }
 
   @Test
-  void a_disk_that_lies_is_found() {
+  void a_disk_that_falsely_reports_writes_as_durable_is_detected() {
     Faults crashes =
         new Faults(
             NetworkHabits.calm(),
@@ -107,7 +113,7 @@ final class SimulationTest {
 
   @Tag("long")
   @Test
-  void faults_of_all_kinds_strike() {
+  void all_kinds_of_faults_are_injected() {
     Totals totals = Seeds.run(1_000, 200, 2, 10, SimulationTest::mixed);
 
     assertThat(totals.toString())

@@ -3,9 +3,8 @@ package io.quorate.raftsim.disk;
 import java.util.function.Consumer;
 
 /**
- * A write to a simulated store.
- *
- * @param write its number; 0 if it has none
- * @param effect applies it to the disk's contents
+ * A pending write to a simulated store.
+ * @param write the write's sequence number; 0 for an unnumbered write, such as a compaction
+ * @param effect applies the write to the disk's contents
  */
 record DiskOp(long write, Consumer<DiskState> effect) {}

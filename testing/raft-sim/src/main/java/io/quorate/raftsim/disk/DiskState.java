@@ -25,24 +25,29 @@ public final class DiskState {
   private Starts starts = Starts.NONE;
 
   /**
-   * What the disk held before it was emptied or replaced, as long as the group may rely on it;
-   * known to the invariants, not to the node.
+   * The contents before the disk was wiped or replaced, kept while the group may still rely on them. Visible to the invariants, but not to the node.
    */
   private @Nullable DiskState before;
 
   /** The durable entries that a corrupt disk has lost; known to the invariants, not to the node. */
   private StoredLog lost = new StoredLog();
 
-  /** A start of another node. */
+  /**
+   * One start of another node, identified by its boot number.
+   */
   private record Start(long node, long boot) {}
 
-  /** All starts of others that were ever stored, also on a disk that was replaced by this one. */
+  /**
+   * All starts of other nodes that this node has ever recorded, including on its previous disks.
+   */
   private final Set<Start> stored = new HashSet<>();
 
   /** The node's durable votes, by term. */
   private final TreeMap<Long, Long> votes = new TreeMap<>();
 
-  /** The contents of a new node's disk, whose group begins with this snapshot. */
+  /**
+   * Creates the contents of a new node's disk, with the given initial snapshot.
+   */
   public DiskState(SnapshotMark beginning) {
     snapshot = beginning;
     log.resetTo(beginning.index(), beginning.term());
@@ -59,12 +64,16 @@ public final class DiskState {
     votes.putAll(other.votes);
   }
 
-  /** Term and vote. */
+  /**
+   * Returns the term and the vote.
+   */
   public HardState hardState() {
     return hardState;
   }
 
-  /** The entries. */
+  /**
+   * Returns the log.
+   */
   public StoredLog log() {
     return log;
   }
@@ -91,7 +100,9 @@ public final class DiskState {
     return inDoubt;
   }
 
-  /** What is known of starts. */
+  /**
+   * Returns the start history, which is used to detect data loss.
+   */
   public Starts starts() {
     return starts;
   }
@@ -106,25 +117,33 @@ public final class DiskState {
     return has(index, term) || (before != null && before.holds(index, term));
   }
 
-  /** The same, without what the disk held before it was replaced. */
+  /**
+   * Like {@link #holds}, but ignores the contents from before the disk was wiped or replaced.
+   */
   public boolean has(long index, long term) {
     return index <= log.baseIndex()
         || log.term(index) == term
         || (inDoubt && (index <= lost.baseIndex() || lost.term(index) == term));
   }
 
-  /** The disk now has these contents instead of the {@code old} ones. */
+  /**
+   * Records that these contents have replaced the {@code old} ones.
+   */
   public void replaced(DiskState old) {
     before = old;
     stored.addAll(old.stored);
   }
 
-  /** Whether the disk was emptied or replaced, and the node still has its vote from before. */
+  /**
+   * Returns whether the disk was wiped or replaced, and the node has not been removed from the voters since.
+   */
   public boolean isReplaced() {
     return before != null;
   }
 
-  /** The group does not rely any more on what the disk held before it was replaced. */
+  /**
+   * Discards the contents from before the replacement, once the group no longer relies on them.
+   */
   public void forgetBefore() {
     before = null;
   }
@@ -136,10 +155,12 @@ public final class DiskState {
     }
   }
 
-  /** Sets what is known of starts. */
+  /**
+   * Sets the start history.
+   */
   public void starts(Starts known) {
     starts = known;
-    known.others().forEach((node, its) -> stored.add(new Start(node, its.boot())));
+    known.others().forEach((node, start) -> stored.add(new Start(node, start.boot())));
   }
 
   /** Whether a start of another node was ever stored. */
@@ -168,8 +189,10 @@ public final class DiskState {
     snapshot = mark;
   }
 
-  /** A new node does not know the members of its group. */
-  void joins() {
+  /**
+   * Marks a joining node as in doubt, because it starts without a membership and must not vote until it has caught up.
+   */
+  void markJoining() {
     inDoubt = true;
   }
 
@@ -179,7 +202,7 @@ public final class DiskState {
   }
 
   /** Corrupts the log: all entries from {@code firstIndex} on are unreadable. */
-  void rotFrom(long firstIndex) {
+  void corruptFrom(long firstIndex) {
     if (!inDoubt) {
       lost = log.copy();
     }
@@ -187,13 +210,17 @@ public final class DiskState {
     log.truncateFrom(firstIndex);
   }
 
-  /** Updates the contents to what a restart has found: writes that were not durable may be lost. */
+  /**
+   * Updates the contents to the state recovered at a restart, which may lack writes that were not durable.
+   */
   public void reopened(Restored restored, StoredLog found) {
     reopened(restored.hardState(), found, restored.snapshot(), restored.inDoubt());
     starts(restored.starts());
   }
 
-  /** The same without starts. */
+  /**
+   * Updates the contents to the state recovered at a restart, leaving the start history unchanged.
+   */
   public void reopened(HardState state, StoredLog found, SnapshotMark mark, boolean doubt) {
     if (doubt && !inDoubt) {
       lost = log.copy();

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class ModelDisk implements NodeDisk {
   private static final long BOOT_STEP = 1L << 24;
 
-  /** A copy of such a disk. */
+  /**
+   * A copy of the disk's contents.
+   */
   record Contents(@Nullable DiskState state, Map<Long, ModelVault.Kept> snapshots, long identity)
       implements Copy {}
 
@@ -52,9 +54,8 @@ public final class ModelDisk implements NodeDisk {
   }
 
   /**
-   * The same for a node that always begins with this snapshot.
-   *
-   * @param beginning empty
+   * Creates a disk whose {@link #open()} uses the given initial snapshot.
+   * @param beginning the empty snapshot with the group's initial membership
    */
   public ModelDisk(World world, long node, SnapshotMark beginning, DiskHabits habits) {
     this(world, node, habits);
@@ -89,8 +90,8 @@ public final class ModelDisk implements NodeDisk {
   /** The duration of the next fsync. */
   long forceNanos() {
     long mean = random.nextDouble() < habits.slowForce() ? habits.slowNanos() : habits.forceNanos();
-    long takes = (long) (-Math.log(1 - random.nextDouble()) * mean) + 1_000;
-    return Math.max(takes, stalledUntilNanos - world.nowNanos());
+    long durationNanos = (long) (-Math.log(1 - random.nextDouble()) * mean) + 1_000;
+    return Math.max(durationNanos, stalledUntilNanos - world.nowNanos());
   }
 
   @Override
@@ -100,7 +101,7 @@ public final class ModelDisk implements NodeDisk {
       found = new DiskState(beginning);
       state = found;
       if (beginning.membership().members().isEmpty()) {
-        found.joins();
+        found.markJoining();
       }
     }
     long boot = nextBoot(found.starts());
@@ -119,7 +120,9 @@ public final class ModelDisk implements NodeDisk {
         vault);
   }
 
-  /** As the real store does: higher than the last boot of this disk, and with a random part. */
+  /**
+   * Returns the next boot number in the same way as the real store: an incremented counter with random low bits.
+   */
   private long nextBoot(Starts starts) {
     long last = starts.own().isEmpty() ? 0 : starts.own().getLast();
     return (last / BOOT_STEP + 1) * BOOT_STEP + random.nextLong(BOOT_STEP);
@@ -173,7 +176,7 @@ public final class ModelDisk implements NodeDisk {
     long at = first + random.nextLong(state.log().lastIndex() - first + 1);
     EntryBatch batch = state.log().batchOf(at);
     if (batch != null && batch.firstIndex() > state.snapshot().index()) {
-      state.rotFrom(batch.firstIndex());
+      state.corruptFrom(batch.firstIndex());
       world.note("corrupt", batch.firstIndex(), 0, 0);
     }
   }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The store of a running node on a {@link ModelDisk}: its writes, and how many of them are durable.
+ * The store of a running node on a {@link ModelDisk}. It buffers writes, and applies them to the disk when a simulated fsync completes.
  */
 final class ModelStore implements ReplicaStore {
   private final ModelDisk disk;
@@ -39,8 +39,8 @@ final class ModelStore implements ReplicaStore {
   }
 
   @Override
-  public void listen(Runnable told) {
-    changed = told;
+  public void listen(Runnable listener) {
+    changed = listener;
   }
 
   @Override
@@ -61,19 +61,19 @@ final class ModelStore implements ReplicaStore {
 
   @Override
   public void hardState(long write, HardState state) {
-    write(write, on -> on.hardState(state));
+    write(write, target -> target.hardState(state));
   }
 
   @Override
   public void append(long write, EntryBatch batch) {
     written.append(batch);
-    write(write, on -> on.append(batch));
+    write(write, target -> target.append(batch));
   }
 
   @Override
   public void truncate(long write, long firstIndex) {
     written.truncateFrom(firstIndex);
-    write(write, on -> on.truncateFrom(firstIndex));
+    write(write, target -> target.truncateFrom(firstIndex));
   }
 
   @Override
@@ -81,8 +81,8 @@ final class ModelStore implements ReplicaStore {
     written.resetTo(mark.index(), mark.term());
     write(
         write,
-        on -> {
-          on.installSnapshot(mark);
+        target -> {
+          target.installSnapshot(mark);
           disk.vault().forgetBefore(mark.index());
         });
   }
@@ -90,15 +90,15 @@ final class ModelStore implements ReplicaStore {
   @Override
   public void compact(long index) {
     written.compactTo(index);
-    write(0, on -> on.compactTo(index));
+    write(0, target -> target.compactTo(index));
   }
 
   @Override
   public void snapshotTaken(SnapshotMark mark) {
     write(
         0,
-        on -> {
-          on.snapshotTaken(mark);
+        target -> {
+          target.snapshotTaken(mark);
           disk.vault().forgetBefore(mark.index());
         });
   }
@@ -110,7 +110,7 @@ final class ModelStore implements ReplicaStore {
 
   @Override
   public void starts(long write, Starts starts) {
-    write(write, on -> on.starts(starts));
+    write(write, target -> target.starts(starts));
   }
 
   @Override
@@ -118,7 +118,7 @@ final class ModelStore implements ReplicaStore {
     flushed = pending.size();
     if (disk.habits().lies()) {
       for (DiskOp op : pending) {
-        tell(op);
+        reportDurable(op);
       }
     }
     force();
@@ -129,52 +129,54 @@ final class ModelStore implements ReplicaStore {
       return;
     }
     forcing = true;
-    int many = flushed;
-    disk.world().after(disk.forceNanos(), () -> forced(many));
+    int count = flushed;
+    disk.world().after(disk.forceNanos(), () -> forced(count));
   }
 
-  private void forced(int many) {
+  private void forced(int count) {
     if (dead) {
       return;
     }
     forcing = false;
     if (disk.random().nextDouble() < disk.habits().failedForce()) {
-      survive(disk.random().nextInt(pending.size() + 1));
+      persistPrefix(disk.random().nextInt(pending.size() + 1));
       dead = true;
       failed = true;
       changed.run();
       return;
     }
     DiskOp last = null;
-    for (int i = 0; i < many; i++) {
+    for (int i = 0; i < count; i++) {
       DiskOp op = pending.remove();
       op.effect().accept(disk.state());
       last = op.write() == 0 ? last : op;
     }
-    flushed -= many;
+    flushed -= count;
     if (last != null && !disk.habits().lies()) {
-      tell(last);
+      reportDurable(last);
     }
     force();
   }
 
-  private void tell(DiskOp op) {
+  private void reportDurable(DiskOp op) {
     if (op.write() != 0) {
       persistedUpTo = op.write();
       changed.run();
     }
   }
 
-  /** Loses the writes that are not durable, except for the first few. */
+  /**
+   * Simulates a crash, which only a random prefix of the pending writes survives.
+   */
   void crash() {
     if (!dead) {
-      survive(disk.random().nextInt(pending.size() + 1));
+      persistPrefix(disk.random().nextInt(pending.size() + 1));
       dead = true;
     }
   }
 
-  private void survive(int many) {
-    for (int i = 0; i < many; i++) {
+  private void persistPrefix(int count) {
+    for (int i = 0; i < count; i++) {
       pending.remove().effect().accept(disk.state());
     }
     pending.clear();
@@ -183,16 +185,16 @@ final class ModelStore implements ReplicaStore {
   @Override
   public Entries range(long firstIndex, long lastIndex) {
     List<EntryBatch> found = written.range(firstIndex, lastIndex);
-    boolean atHand = disk.random().nextDouble() >= disk.habits().cacheMiss();
+    boolean cached = disk.random().nextDouble() >= disk.habits().cacheMiss();
     return new Entries() {
       @Override
       public boolean isAtHand() {
-        return atHand;
+        return cached;
       }
 
       @Override
       public List<EntryBatch> read() throws IOException {
-        if (found == null || (!atHand && firstIndex <= written.baseIndex())) {
+        if (found == null || (!cached && firstIndex <= written.baseIndex())) {
           throw new IOException(
               "entries %d..%d are not available".formatted(firstIndex, lastIndex));
         }

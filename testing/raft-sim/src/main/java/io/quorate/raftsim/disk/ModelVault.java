@@ -21,21 +21,21 @@ final class ModelVault implements SnapshotVault {
   /** A stored snapshot. */
   record Kept(SnapshotMark mark, byte[] bytes) {}
 
-  private final BooleanSupplier hasNoRoom;
+  private final BooleanSupplier isDiskFull;
   private final TreeMap<Long, Kept> kept = new TreeMap<>();
   private final TreeMap<Long, ByteArrayOutputStream> partial = new TreeMap<>();
 
   private long identity;
 
-  ModelVault(BooleanSupplier hasNoRoom) {
-    this.hasNoRoom = hasNoRoom;
+  ModelVault(BooleanSupplier isDiskFull) {
+    this.isDiskFull = isDiskFull;
   }
 
   @Override
   public void save(SnapshotMark mark, StateMachine.View view) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     view.writeTo(bytes);
-    if (hasNoRoom.getAsBoolean()) {
+    if (isDiskFull.getAsBoolean()) {
       throw new IOException("no room for a snapshot of " + bytes.size() + " bytes");
     }
     kept.put(mark.index(), new Kept(mark, bytes.toByteArray()));
@@ -67,7 +67,7 @@ final class ModelVault implements SnapshotVault {
 
   @Override
   public void checkpoint(SnapshotMark mark, long keptIndex) throws IOException {
-    if (hasNoRoom.getAsBoolean()) {
+    if (isDiskFull.getAsBoolean()) {
       throw new IOException("no space for a checkpoint");
     }
   }
@@ -114,9 +114,9 @@ final class ModelVault implements SnapshotVault {
 
     @Override
     public int read(ByteBuffer target, long offset) {
-      int many = (int) Math.min(target.remaining(), bytes.length - offset);
-      target.put(bytes, (int) offset, many);
-      return many;
+      int length = (int) Math.min(target.remaining(), bytes.length - offset);
+      target.put(bytes, (int) offset, length);
+      return length;
     }
 
     @Override
@@ -134,29 +134,29 @@ final class ModelVault implements SnapshotVault {
 
     @Override
     public long resumeAt() {
-      ByteArrayOutputStream here = partial.get(mark.index());
-      return here == null ? 0 : here.size();
+      ByteArrayOutputStream received = partial.get(mark.index());
+      return received == null ? 0 : received.size();
     }
 
     @Override
     public void write(ByteBuffer bytes, long offset) throws IOException {
-      ByteArrayOutputStream here =
+      ByteArrayOutputStream received =
           partial.computeIfAbsent(mark.index(), index -> new ByteArrayOutputStream());
-      if (offset != here.size()) {
-        throw new IOException("bytes from %d (expected: %d)".formatted(offset, here.size()));
+      if (offset != received.size()) {
+        throw new IOException("bytes from %d (expected: %d)".formatted(offset, received.size()));
       }
       while (bytes.hasRemaining()) {
-        here.write(bytes.get());
+        received.write(bytes.get());
       }
     }
 
     @Override
     public void complete() throws IOException {
-      ByteArrayOutputStream here = partial.remove(mark.index());
-      if (here == null || here.size() < Integer.BYTES) {
+      ByteArrayOutputStream received = partial.remove(mark.index());
+      if (received == null || received.size() < Integer.BYTES) {
         throw new IOException("the received part was deleted");
       }
-      byte[] file = here.toByteArray();
+      byte[] file = received.toByteArray();
       byte[] bytes = Arrays.copyOf(file, file.length - Integer.BYTES);
       if (ByteBuffer.wrap(file).getInt(bytes.length) != Arrays.hashCode(bytes)) {
         throw new IOException("the snapshot does not match its checksum");

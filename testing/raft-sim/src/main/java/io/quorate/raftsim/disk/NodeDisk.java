@@ -34,9 +34,8 @@ public interface NodeDisk {
   Opened open() throws IOException;
 
   /**
-   * The same for a disk whose group may be another one at each start.
-   *
-   * @param beginning the empty snapshot with which a new node begins
+   * Opens the disk with an initial snapshot that may differ from that of earlier starts.
+   * @param beginning the empty snapshot that is used if the disk has no data
    */
   default Opened open(SnapshotMark beginning) throws IOException {
     return open();
@@ -58,8 +57,7 @@ public interface NodeDisk {
   }
 
   /**
-   * Drops the group while the node is down. The real store keeps its log file, which must not bring
-   * the group back.
+   * Drops the group while the node is down. Unlike {@link #wipe}, this keeps the real store's log files, to test that their old records do not resurrect the group.
    */
   default void drop() {
     wipe();
@@ -83,7 +81,9 @@ public interface NodeDisk {
    */
   void rot();
 
-  /** No write ends before this time. */
+  /**
+   * Stalls the disk, so that no write becomes durable before the given time.
+   */
   void stallUntil(long atNanos);
 
   /** Sets whether the disk is full. */

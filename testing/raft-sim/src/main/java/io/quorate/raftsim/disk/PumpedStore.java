@@ -7,11 +7,10 @@ import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.replica.ReplicaStore;
 
 /**
- * A store that runs when it is pumped, and reports when that is due.
- *
- * @param store the store
- * @param flushed called at each flush
- * @param healed called when the log is complete again
+ * Wraps a real store that has no threads, and does its I/O only when the simulation calls its {@code pump} method. The callbacks let {@link WalDisk} schedule those calls and track repairs.
+ * @param store the wrapped store
+ * @param flushed called after each flush request
+ * @param healed called when the log has been repaired and is no longer in doubt
  */
 record PumpedStore(ReplicaStore store, Runnable flushed, Runnable healed) implements ReplicaStore {
   @Override

@@ -6,8 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log in memory: consecutive batches and their base. Not thread-safe.
- *
+ * An in-memory Raft log: consecutive batches that follow a compacted prefix. Not thread-safe.
  * @hidden
  */
 public final class StoredLog {
@@ -20,12 +19,16 @@ public final class StoredLog {
     return baseIndex;
   }
 
-  /** The term of that entry. */
+  /**
+   * The term of the last compacted entry.
+   */
   public long baseTerm() {
     return baseTerm;
   }
 
-  /** The last entry. */
+  /**
+   * The index of the last entry.
+   */
   public long lastIndex() {
     return batches.isEmpty() ? baseIndex : batches.getLast().lastIndex();
   }
@@ -82,13 +85,13 @@ public final class StoredLog {
 
   /** Removes the batches that end at or before an entry. */
   public void compactTo(long index) {
-    int gone = 0;
-    while (gone < batches.size() && batches.get(gone).lastIndex() <= index) {
-      baseIndex = batches.get(gone).lastIndex();
-      baseTerm = batches.get(gone).term();
-      gone++;
+    int compacted = 0;
+    while (compacted < batches.size() && batches.get(compacted).lastIndex() <= index) {
+      baseIndex = batches.get(compacted).lastIndex();
+      baseTerm = batches.get(compacted).term();
+      compacted++;
     }
-    batches.subList(0, gone).clear();
+    batches.subList(0, compacted).clear();
   }
 
   /** Removes all batches; the log continues after {@code index}. */

@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WalDisk implements NodeDisk {
 
-  /** A copy of such a disk. */
+  /**
+   * A copy of the disk's contents.
+   */
   record Contents(SimDisk log, SimDisk snapshots, boolean suspect) implements Copy {}
 
   private static final RaftStoreConfig CONFIG =
@@ -58,6 +60,9 @@ public final class WalDisk implements NodeDisk {
   private long stalledUntilNanos;
   private long opens;
   private boolean pumpDue;
+  /**
+   * Whether the log may have lost acknowledged entries and has not been repaired yet.
+   */
   private boolean suspect;
   private boolean full;
 
@@ -76,9 +81,8 @@ public final class WalDisk implements NodeDisk {
   }
 
   /**
-   * The same for a node that always begins with this snapshot.
-   *
-   * @param beginning empty
+   * Creates a disk whose {@link #open()} uses the given initial snapshot.
+   * @param beginning the empty snapshot with the group's initial membership
    */
   public WalDisk(
       World world,
@@ -98,7 +102,7 @@ public final class WalDisk implements NodeDisk {
   @Override
   public Opened open(SnapshotMark beginning) throws IOException {
     opens++;
-    long mine = opens;
+    long generation = opens;
     log.plan(operation -> Fault.NONE);
     try {
       store = RaftStore.open(log, CONFIG, WalRuntime.inline(world::nowNanos, random.nextLong()));
@@ -111,10 +115,10 @@ public final class WalDisk implements NodeDisk {
     log.plan(this::plan);
     Restored restored = replica.restored();
     suspect = restored.inDoubt();
-    idle(mine);
+    schedulePeriodicPump(generation);
     StoredReplica opened = replica;
     return new Opened(
-        restored, new PumpedStore(opened, () -> flushed(mine), () -> suspect = false), opened);
+        restored, new PumpedStore(opened, () -> flushed(generation), () -> suspect = false), opened);
   }
 
   private Fault plan(Operation operation) {
@@ -123,37 +127,37 @@ public final class WalDisk implements NodeDisk {
         : Fault.NONE;
   }
 
-  private void flushed(long mine) {
+  private void flushed(long generation) {
     if (!pumpDue) {
       pumpDue = true;
       long mean =
           random.nextDouble() < habits.slowForce() ? habits.slowNanos() : habits.forceNanos();
-      long takes = (long) (-Math.log(1 - random.nextDouble()) * mean) + 1_000;
+      long durationNanos = (long) (-Math.log(1 - random.nextDouble()) * mean) + 1_000;
       world.after(
-          Math.max(takes, stalledUntilNanos - world.nowNanos()),
+          Math.max(durationNanos, stalledUntilNanos - world.nowNanos()),
           () -> {
             pumpDue = false;
-            pump(mine);
+            pump(generation);
           });
     }
   }
 
-  private void idle(long mine) {
+  private void schedulePeriodicPump(long generation) {
     world.after(
         IDLE_NANOS,
         () -> {
-          if (mine == opens && replica != null) {
+          if (generation == opens && replica != null) {
             if (world.nowNanos() >= stalledUntilNanos) {
-              pump(mine);
+              pump(generation);
             }
-            idle(mine);
+            schedulePeriodicPump(generation);
           }
         });
   }
 
-  private void pump(long mine) {
+  private void pump(long generation) {
     RaftStore open = store;
-    if (open != null && mine == opens) {
+    if (open != null && generation == opens) {
       open.pump();
       if (habits.slowForce() > 0 && random.nextInt(REWRITE_EVERY) == 0) {
         rewrite(open);
@@ -161,7 +165,9 @@ public final class WalDisk implements NodeDisk {
     }
   }
 
-  /** As beside a busy group. */
+  /**
+   * Copies the group's entries to the end of the log and reclaims old segments, as a server does for an idle group that shares its log with a busy one.
+   */
   private void rewrite(RaftStore open) {
     try {
       open.rewrite(0, Room.NORMAL);
@@ -180,7 +186,7 @@ public final class WalDisk implements NodeDisk {
     }
     boolean damage = mayDamage.getAsBoolean();
     if (damage && random.nextBoolean()) {
-      inTheMiddleOfAWrite(open);
+      injectTornWrite(open);
       suspect = true;
     }
     store = null;
@@ -192,7 +198,7 @@ public final class WalDisk implements NodeDisk {
     snapshots = snapshots.afterPowerLoss(choices);
   }
 
-  private void inTheMiddleOfAWrite(RaftStore open) {
+  private void injectTornWrite(RaftStore open) {
     int at = log.changes() + random.nextInt(4);
     int kept = random.nextInt(2_000);
     log.plan(
@@ -226,7 +232,9 @@ public final class WalDisk implements NodeDisk {
     replace(new SimDisk(), new SimDisk());
   }
 
-  /** Wipes a disk that is full or damaged: a new group there would begin in doubt. */
+  /**
+   * Drops the group. A disk that is full or corrupt is wiped instead, because the drop could fail, or a new group on it would start in doubt.
+   */
   @Override
   public void drop() {
     boolean isIntact;
@@ -235,7 +243,7 @@ public final class WalDisk implements NodeDisk {
         RaftStore.open(log, CONFIG, WalRuntime.inline(world::nowNanos, random.nextLong()))) {
       open.drop(0, () -> {});
       isIntact = open.recovery().lost().isEmpty();
-    } catch (StorageException | WalException noRoom) {
+    } catch (StorageException | WalException failed) {
       isIntact = false;
     }
     replace(isIntact ? log : new SimDisk(), new SimDisk());

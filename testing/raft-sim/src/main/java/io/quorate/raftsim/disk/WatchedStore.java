@@ -46,7 +46,9 @@ public final class WatchedStore implements ReplicaStore {
     return written;
   }
 
-  /** The node has crashed: later calls are ignored. */
+  /**
+   * Marks the node as crashed, so that later writes are ignored.
+   */
   public void die() {
     dead = true;
   }
@@ -56,7 +58,7 @@ public final class WatchedStore implements ReplicaStore {
     store.listen(
         () -> {
           if (!dead) {
-            promise(store.persistedUpTo());
+            markDurable(store.persistedUpTo());
             changed.run();
           }
         });
@@ -65,7 +67,7 @@ public final class WatchedStore implements ReplicaStore {
   @Override
   public long persistedUpTo() {
     long upTo = store.persistedUpTo();
-    promise(upTo);
+    markDurable(upTo);
     return upTo;
   }
 
@@ -74,13 +76,13 @@ public final class WatchedStore implements ReplicaStore {
     return store.hasFailed();
   }
 
-  private void promise(long upTo) {
+  private void markDurable(long upTo) {
     while (!pending.isEmpty() && pending.peek().write() <= upTo) {
       pending.remove().effect().accept(promised);
     }
   }
 
-  private boolean note(long write, Consumer<DiskState> effect) {
+  private boolean trackWrite(long write, Consumer<DiskState> effect) {
     if (dead) {
       return false;
     }
@@ -94,14 +96,14 @@ public final class WatchedStore implements ReplicaStore {
 
   @Override
   public void hardState(long write, HardState state) {
-    if (note(write, on -> on.hardState(state))) {
+    if (trackWrite(write, target -> target.hardState(state))) {
       store.hardState(write, state);
     }
   }
 
   @Override
   public void append(long write, EntryBatch batch) {
-    if (note(write, on -> on.append(batch))) {
+    if (trackWrite(write, target -> target.append(batch))) {
       watcher.onAppend(batch);
       written.append(batch);
       store.append(write, batch);
@@ -110,7 +112,7 @@ public final class WatchedStore implements ReplicaStore {
 
   @Override
   public void truncate(long write, long firstIndex) {
-    if (note(write, on -> on.truncateFrom(firstIndex))) {
+    if (trackWrite(write, target -> target.truncateFrom(firstIndex))) {
       watcher.onTruncate(firstIndex);
       written.truncateFrom(firstIndex);
       store.truncate(write, firstIndex);
@@ -119,7 +121,7 @@ public final class WatchedStore implements ReplicaStore {
 
   @Override
   public void installSnapshot(long write, SnapshotMark mark) {
-    if (note(write, on -> on.installSnapshot(mark))) {
+    if (trackWrite(write, target -> target.installSnapshot(mark))) {
       watcher.onInstall(mark);
       written.resetTo(mark.index(), mark.term());
       store.installSnapshot(write, mark);
@@ -128,7 +130,7 @@ public final class WatchedStore implements ReplicaStore {
 
   @Override
   public void compact(long index) {
-    if (note(0, on -> on.compactTo(index))) {
+    if (trackWrite(0, target -> target.compactTo(index))) {
       written.compactTo(index);
       store.compact(index);
     }
@@ -141,21 +143,21 @@ public final class WatchedStore implements ReplicaStore {
 
   @Override
   public void snapshotTaken(SnapshotMark mark) {
-    if (note(0, on -> on.snapshotTaken(mark))) {
+    if (trackWrite(0, target -> target.snapshotTaken(mark))) {
       store.snapshotTaken(mark);
     }
   }
 
   @Override
   public void doubtOver(long write) {
-    if (note(write, DiskState::doubtOver)) {
+    if (trackWrite(write, DiskState::doubtOver)) {
       store.doubtOver(write);
     }
   }
 
   @Override
   public void starts(long write, Starts starts) {
-    if (note(write, on -> on.starts(starts))) {
+    if (trackWrite(write, target -> target.starts(starts))) {
       store.starts(write, starts);
     }
   }

@@ -26,8 +26,7 @@ public final class Chaos {
   private static final long SECOND = 1_000_000_000;
 
   /**
-   * The fewest voters that most membership changes may leave: with three the group tolerates one
-   * corrupt node, which cannot vote.
+   * The minimum number of voters that a random membership change may leave. Three voters tolerate one node that cannot vote because its log is corrupt.
    */
   private static final int VOTERS_MIN = 3;
 
@@ -39,7 +38,7 @@ public final class Chaos {
   private final Tolerance tolerance;
   private final Operators operators;
   private final Counts counts;
-  private boolean over;
+  private boolean ended;
 
   /**
    * Creates the fault injection; {@link #begin} starts it.
@@ -64,7 +63,9 @@ public final class Chaos {
     operators = new Operators(world, nodes, tolerance, counts);
   }
 
-  /** The same for a group whose disks are neither replaced nor emptied. */
+  /**
+   * Creates the fault injection for a group whose disks are never wiped or replaced.
+   */
   public Chaos(
       World world, SimNetwork network, List<SimNode> nodes, Faults faults, long electionNanos) {
     this(
@@ -79,44 +80,44 @@ public final class Chaos {
 
   /** Starts to inject faults. */
   public void begin() {
-    again("partition", faults.partitions(), this::partition);
-    again("crash", faults.crashes(), random -> pick(random).crash());
-    again("pause", faults.pauses(), this::pause);
-    again("stall", faults.stalls(), this::stall);
-    again(
+    scheduleRecurring("partition", faults.partitions(), this::partition);
+    scheduleRecurring("crash", faults.crashes(), random -> pick(random).crash());
+    scheduleRecurring("pause", faults.pauses(), this::pause);
+    scheduleRecurring("stall", faults.stalls(), this::stall);
+    scheduleRecurring(
         "slow snapshot",
         faults.stalls(),
         random ->
             network.holdSnapshots(
-                world.nowNanos() + 2 * howLong(random), () -> counts.fault("slow-snapshot")));
-    again("stuck apply", faults.pauses(), this::stickApply);
+                world.nowNanos() + 2 * randomDuration(random), () -> counts.fault("slow-snapshot")));
+    scheduleRecurring("stuck apply", faults.pauses(), this::stallApply);
     if (faults.stalls() > 0) {
       SplittableRandom restores = world.stream("restores");
       nodes.forEach(node -> node.restoreTime(() -> slowRestore(restores)));
     }
-    again("fill", faults.fills(), this::fill);
-    again("churn", faults.churn(), this::churn);
-    again("transfer", faults.transfers(), this::transfer);
+    scheduleRecurring("fill", faults.fills(), this::fill);
+    scheduleRecurring("churn", faults.churn(), this::churn);
+    scheduleRecurring("transfer", faults.transfers(), this::transfer);
     SplittableRandom drift = world.stream("drift");
     if (faults.drift() > 0) {
       nodes.forEach(node -> node.clockRate(1 + drift.nextDouble() * faults.drift()));
-      again("drift", 1, random -> pick(random).clockRate(1 + random.nextDouble() * faults.drift()));
+      scheduleRecurring("drift", 1, random -> pick(random).clockRate(1 + random.nextDouble() * faults.drift()));
     }
-    operate(faults.operators());
-    again("restart", 5 * SECOND / (double) electionNanos, this::restart);
+    scheduleOperatorFaults(faults.operators());
+    scheduleRecurring("restart", 5 * SECOND / (double) electionNanos, this::restart);
   }
 
-  private void operate(OperatorFaults rates) {
+  private void scheduleOperatorFaults(OperatorFaults rates) {
     if (rates.restores() > 0) {
       nodes.forEach(node -> node.storage().keepCopies());
     }
-    again("remove", rates.removals(), atLeader(operators::remove));
-    again("compact", rates.compactions(), operators::compact);
-    again("reuse", rates.reuses(), atLeader(operators::reuse));
-    again("wipe", rates.wipes(), operators::wipe);
-    again("restore", rates.restores(), operators::restore);
-    again("swap", rates.swaps(), operators::swap);
-    again("absent", rates.absents(), atLeader(operators::addAbsent));
+    scheduleRecurring("remove", rates.removals(), atLeader(operators::remove));
+    scheduleRecurring("compact", rates.compactions(), operators::compact);
+    scheduleRecurring("reuse", rates.reuses(), atLeader(operators::reuse));
+    scheduleRecurring("wipe", rates.wipes(), operators::wipe);
+    scheduleRecurring("restore", rates.restores(), operators::restore);
+    scheduleRecurring("swap", rates.swaps(), operators::swap);
+    scheduleRecurring("absent", rates.absents(), atLeader(operators::addAbsent));
   }
 
   private Fault atLeader(BiConsumer<SimNode, SplittableRandom> fault) {
@@ -129,10 +130,10 @@ public final class Chaos {
   }
 
   private interface Fault {
-    void strike(SplittableRandom random);
+    void inject(SplittableRandom random);
   }
 
-  private void again(String name, double perSecond, Fault fault) {
+  private void scheduleRecurring(String name, double perSecond, Fault fault) {
     if (perSecond > 0) {
       next(world.stream("chaos " + name), (long) (SECOND / perSecond), fault);
     }
@@ -143,8 +144,8 @@ public final class Chaos {
     world.after(
         wait,
         () -> {
-          if (!over) {
-            fault.strike(random);
+          if (!ended) {
+            fault.inject(random);
             next(random, meanNanos, fault);
           }
         });
@@ -171,7 +172,7 @@ public final class Chaos {
     return best;
   }
 
-  private long howLong(SplittableRandom random) {
+  private long randomDuration(SplittableRandom random) {
     return (long) (-Math.log(1 - random.nextDouble()) * 2 * electionNanos);
   }
 
@@ -192,34 +193,34 @@ public final class Chaos {
       }
     }
     world.note("partition", side & 0xFFFF, oneWay ? 1 : 0, 0);
-    world.after(howLong(random), network.links()::heal);
+    world.after(randomDuration(random), network.links()::heal);
   }
 
   private void pause(SplittableRandom random) {
     SimNode node = pick(random);
     node.pause();
-    world.after(howLong(random), node::resume);
+    world.after(randomDuration(random), node::resume);
   }
 
   private void stall(SplittableRandom random) {
     SimNode node = pick(random);
-    node.disk().stallUntil(world.nowNanos() + 3 * howLong(random));
+    node.disk().stallUntil(world.nowNanos() + 3 * randomDuration(random));
     world.note("stall", node.id(), 0, 0);
   }
 
-  private void stickApply(SplittableRandom random) {
+  private void stallApply(SplittableRandom random) {
     SimNode node = pick(random);
-    node.stallMachine(3 * howLong(random));
+    node.stallMachine(3 * randomDuration(random));
     counts.fault("stuck-apply");
     world.note("stuck apply", node.id(), 0, 0);
   }
 
   private long slowRestore(SplittableRandom random) {
-    if (over || random.nextBoolean()) {
+    if (ended || random.nextBoolean()) {
       return 0;
     }
     counts.fault("slow-restore");
-    return 2 * howLong(random);
+    return 2 * randomDuration(random);
   }
 
   private void fill(SplittableRandom random) {
@@ -227,12 +228,14 @@ public final class Chaos {
     node.disk().full(true);
     counts.fault("full");
     world.note("full", node.id(), 0, 0);
-    world.after(3 * howLong(random), () -> free(node));
+    world.after(3 * randomDuration(random), () -> free(node));
   }
 
-  /** After the end, a disk that is full was filled by someone else. */
+  /**
+   * Frees a full disk. Does nothing after {@link #end}, because a final check may have filled the disk again.
+   */
   private void free(SimNode node) {
-    if (!over) {
+    if (!ended) {
       node.disk().full(false);
     }
   }
@@ -266,8 +269,8 @@ public final class Chaos {
       return;
     }
     List<MembershipChange> changes = new ArrayList<>();
-    int many = 1 + random.nextInt(2);
-    for (int i = 0; i < many; i++) {
+    int count = 1 + random.nextInt(2);
+    for (int i = 0; i < count; i++) {
       long node = nodes.get(random.nextInt(nodes.size())).id();
       changes.add(
           switch (random.nextInt(5)) {
@@ -282,7 +285,7 @@ public final class Chaos {
 
   /** Ends all faults: repairs links and disks, restarts crashed nodes and resumes paused ones. */
   public void end() {
-    over = true;
+    ended = true;
     network.links().heal();
     network.behave(NetworkHabits.calm());
     for (SimNode node : nodes) {

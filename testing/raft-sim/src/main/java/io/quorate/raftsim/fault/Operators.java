@@ -15,12 +15,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Changes members, and makes the mistakes with disks and ids that operators make, as far as the
- * group {@link Tolerance tolerates} them.
+ * Simulates operators, who change the membership and make mistakes such as wiping a disk or restoring an old backup. Only faults that the group {@link Tolerance tolerates} are injected.
  */
 final class Operators {
-  /** Ids that no node has. */
-  private static final int ABSENT = 2;
+  /**
+   * The number of ids that are reserved for nodes that are never started.
+   */
+  private static final int ABSENT_IDS = 2;
 
   private final World world;
   private final List<SimNode> nodes;
@@ -34,20 +35,18 @@ final class Operators {
     this.counts = counts;
   }
 
-  private SimNode any(SplittableRandom random) {
+  private SimNode randomNode(SplittableRandom random) {
     return nodes.get(random.nextInt(nodes.size()));
   }
 
-  private void strikes(String fault, long node, long other) {
+  private void recordFault(String fault, long node, long other) {
     counts.fault(fault);
     world.note(fault, node, other, 0);
   }
 
   /**
-   * Asks the leader to change the membership, if the group tolerates the result. That is decided by
-   * the leader's thread, so that no disk is lost in between.
-   *
-   * @param fault counted if the leader begins the change
+   * Requests a membership change from the leader, if the group tolerates the result. The check runs on the leader's event loop, so that no disk can be lost between the check and the change.
+   * @param fault the name under which the change is counted if the leader accepts it
    */
   void change(SimNode leader, String fault, int votersMin, List<MembershipChange> changes) {
     leader.onLoop(
@@ -67,7 +66,9 @@ final class Operators {
         });
   }
 
-  /** The voters once all changes are done; those that are not started never become voters. */
+  /**
+   * Returns the voters after the changes, excluding nodes that are never started and therefore never promoted.
+   */
   private NodeIds votersAfter(Membership now, List<MembershipChange> changes) {
     NodeIds voters = now.voters();
     for (MembershipChange change : changes) {
@@ -82,13 +83,13 @@ final class Operators {
   void remove(SimNode leader, SplittableRandom random) {
     NodeIds members = leader.status().membership().members();
     if (!members.isEmpty()) {
-      long gone = members.at(random.nextInt(members.size()));
-      change(leader, "remove", 1, List.of(new MembershipChange.Remove(gone)));
+      long removed = members.at(random.nextInt(members.size()));
+      change(leader, "remove", 1, List.of(new MembershipChange.Remove(removed)));
     }
   }
 
   void addAbsent(SimNode leader, SplittableRandom random) {
-    long absent = nodes.size() + 1L + random.nextInt(ABSENT);
+    long absent = nodes.size() + 1L + random.nextInt(ABSENT_IDS);
     List<MembershipChange> changes = new ArrayList<>();
     changes.add(new MembershipChange.AddVoter(absent));
     NodeIds voters = leader.status().membership().voters();
@@ -99,62 +100,63 @@ final class Operators {
   }
 
   void compact(SplittableRandom random) {
-    SimNode node = any(random);
+    SimNode node = randomNode(random);
     if (node.onLoop(replica -> replica.snapshotNow())) {
-      strikes("compact", node.id(), 0);
+      recordFault("compact", node.id(), 0);
     }
   }
 
   /** Replaces a removed node by a new one with its id. */
   void reuse(SimNode leader, SplittableRandom random) {
-    SimNode node = any(random);
+    SimNode node = randomNode(random);
     if (node == leader || node.status().lastIndex() == 0 || tolerance.mayBeMember(node.id())) {
       return;
     }
     node.crash();
     tolerance.replaced(node, node.storage().empty());
     node.storage().renew();
-    strikes("reuse", node.id(), 0);
+    recordFault("reuse", node.id(), 0);
     node.start();
     change(leader, "join", 1, List.of(new MembershipChange.Join(node.id())));
   }
 
   void wipe(SplittableRandom random) {
-    SimNode node = any(random);
+    SimNode node = randomNode(random);
     DiskState after = node.storage().empty();
     if (tolerance.allowsReplacement(node, after, node.id())) {
       node.crash();
       tolerance.replaced(node, after);
       if (random.nextBoolean()) {
         node.storage().wipe();
-        strikes("wipe", node.id(), 0);
+        recordFault("wipe", node.id(), 0);
       } else {
         node.storage().drop();
-        strikes("drop", node.id(), 0);
+        recordFault("drop", node.id(), 0);
       }
     }
   }
 
   void restore(SplittableRandom random) {
-    SimNode node = any(random);
+    SimNode node = randomNode(random);
     List<DiskState> copies = node.storage().copies();
     if (copies.isEmpty()) {
       return;
     }
-    // Mostly the latest copy, which was made just before the last start: it is the hardest to tell.
+    // Prefer the latest copy, which was made just before the last start, because it is the hardest
+    // rollback to detect.
     int copy = random.nextBoolean() ? copies.size() - 1 : random.nextInt(copies.size());
     DiskState after = copies.get(copy);
     if (tolerance.allowsReplacement(node, after, node.id())) {
       node.crash();
       tolerance.replaced(node, after);
       node.storage().restore(copy);
-      strikes("restore", node.id(), copies.size() - copy);
+      recordFault("restore", node.id(), copies.size() - copy);
     }
   }
 
   void swap(SplittableRandom random) {
-    SimNode one = any(random);
-    SimNode two = any(random);
+    SimNode one = randomNode(random);
+    SimNode two = randomNode(random);
     DiskState first = one.promised();
     DiskState second = two.promised();
     if (one != two
@@ -165,7 +167,7 @@ final class Operators {
       tolerance.replaced(one, second);
       tolerance.replaced(two, first);
       one.storage().swap(two.storage());
-      strikes("swap", one.id(), two.id());
+      recordFault("swap", one.id(), two.id());
     }
   }
 }

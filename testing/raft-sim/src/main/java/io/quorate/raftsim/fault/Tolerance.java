@@ -13,26 +13,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the group promises to survive, so that only such faults are injected.
- *
- * <p><b>Entries lost from a log</b>, which the node detects by itself: in each configuration that
- * may be in effect, a majority of the voters must lack nothing. A node lacks something until a
- * leader has sent it all committed entries.
- *
- * <p><b>A disk that was emptied or replaced</b>, by an older copy or by another node's disk: the
- * same, but the node lacks something until its vote was taken away and it is a voter again. One of
- * two voters is enough while no change is under way, since it has everything that the other one has
- * acknowledged. In addition, each other voter must have stored a start of the node that the new
- * contents do not include. Otherwise no one can notice it: with the voters 1, 2 and 3, let 1 and 3
- * commit an entry while 2 is cut off. If 3 then gets a copy from before its last start, and 1 is
- * down, 2 and 3 can know neither of that start nor of the entry. For the same reason a copy that
- * was made since the last start is not noticed. And of the members that the new contents name,
- * which may have left long ago, a majority must lack nothing: otherwise those that do can form a
- * group of their own. So the only voter with which a group began must not be emptied later.
- *
- * <p><b>A removed node</b> can be emptied at any time: it joins again without knowing the members,
- * and does not vote until it has all committed entries.
- *
+ * The fault model: decides whether the group is guaranteed to survive a loss of data, so that the simulator injects no other losses.
+ * 
+ * <p><b>Log corruption</b> is detected by the node itself. It is tolerated if a majority of the voters remain intact in every configuration that may be in effect. A node is intact again once a leader has replicated all committed entries to it.
+ * 
+ * <p><b>A wiped or replaced disk</b>, whether replaced by an older copy or by another node's disk, is detected only by the node's peers. It is tolerated under three conditions: <ol> <li>A majority of the voters remain intact, as above. Here the node is intact again only after it has been demoted and then promoted back to a voter. With two voters and no membership change in progress, one intact voter is enough, because it has every committed entry. <li>Every other intact voter has recorded a start of the node that the new contents do not include. Otherwise the loss can go undetected. Suppose that voters 1 and 3 commit an entry while 2 is partitioned. If 3 is then restored from a copy made before its last start while 1 is down, 2 and 3 form a majority with no record of either that start or the entry. For the same reason, a copy made since the last start cannot be detected. <li>A majority of the voters named by the new contents remain intact, even if they left the group long ago. Otherwise the nodes that lost data could form a second group (split brain). A node that was the only initial voter must therefore never be wiped. </ol>
+ * 
+ * <p><b>A removed node</b> can be wiped at any time. It rejoins without a membership, and does not vote until it has all committed entries.
  * @hidden
  */
 public final class Tolerance {
@@ -40,14 +27,16 @@ public final class Tolerance {
   private final Judge judge;
   private final DiskLosses losses;
 
-  /** The tolerance of a group. */
+  /**
+   * Creates the fault model for a group.
+   */
   public Tolerance(List<SimNode> nodes, Judge judge) {
     this.nodes = nodes;
     this.judge = judge;
     losses = judge.losses();
   }
 
-  private boolean lacks(long id) {
+  private boolean mayLackData(long id) {
     for (SimNode node : nodes) {
       if (node.id() == id) {
         return node.status().inDoubt() || node.disk().inDoubt() || losses.isOpen(id);
@@ -66,9 +55,9 @@ public final class Tolerance {
       found.add(committed);
     }
     for (SimNode node : nodes) {
-      Membership its = node.status().membership();
-      if (node.status().lastIndex() >= losses.membershipIndex() && !found.contains(its)) {
-        found.add(its);
+      Membership membership = node.status().membership();
+      if (node.status().lastIndex() >= losses.membershipIndex() && !found.contains(membership)) {
+        found.add(membership);
       }
     }
     return found;
@@ -76,17 +65,19 @@ public final class Tolerance {
 
   private boolean hasMajority(NodeIds voters, Set<Long> losing) {
     return voters.isEmpty()
-        || 2 * voters.filter(id -> !losing.contains(id) && !lacks(id)).size() > voters.size();
+        || 2 * voters.filter(id -> !losing.contains(id) && !mayLackData(id)).size() > voters.size();
   }
 
-  /** The same for disks that are emptied or replaced: one of two voters can repair the other. */
+  /**
+   * Returns whether a configuration survives if the disks of the {@code losing} nodes are wiped or replaced. This needs an intact majority, except that one of two voters can repair the other.
+   */
   private boolean survives(Membership members, Set<Long> losing) {
     NodeIds voters = members.voters();
     boolean isPair =
         voters.size() == 2
             && !members.isJoint()
             && members.promoting().isEmpty()
-            && voters.filter(id -> !losing.contains(id) && !lacks(id)).size() == 1
+            && voters.filter(id -> !losing.contains(id) && !mayLackData(id)).size() == 1
             && voters.filter(losing::contains).size() == 1;
     return isPair || (hasMajority(voters, losing) && hasMajority(members.outgoing(), losing));
   }
@@ -108,48 +99,51 @@ public final class Tolerance {
     return configurations().stream().anyMatch(each -> each.members().contains(id));
   }
 
-  /** Whether a node has or may get a vote. */
+  /**
+   * Whether a node is or may become a voter.
+   */
   boolean mayVote(long id) {
     return configurations().stream().anyMatch(each -> each.quorum().voters().contains(id));
   }
 
-  /** The nodes that may ask this one for its vote, or get it. */
+  /**
+   * Returns the intact nodes that may exchange votes with the given node.
+   */
   private List<SimNode> peers(SimNode node) {
     return nodes.stream()
         .filter(
             each ->
                 each != node
-                    && !lacks(each.id())
+                    && !mayLackData(each.id())
                     && (mayVote(each.id())
                         || each.status().membership().quorum().voters().contains(node.id())))
         .toList();
   }
 
   /**
-   * Whether a node's disk may be replaced by one with these contents: the others notice it, and can
-   * go on without the node.
-   *
-   * @param losing the nodes whose disks are replaced now
+   * Returns whether a node's disk may be replaced with the given contents, which requires that its peers detect the loss and can make progress without it.
+   * @param losing all nodes whose disks are being replaced
    */
   boolean allowsReplacement(SimNode node, DiskState after, Long... losing) {
     Set<Long> all = Set.of(losing);
     return survives(after.membership(), all)
         && configurations().stream().allMatch(each -> survives(each, all))
-        && nodes.stream().allMatch(each -> survivesOnItsOwn(each, node, all))
-        && peers(node).stream().allMatch(each -> notices(each, node, after));
+        && nodes.stream().allMatch(each -> localMembershipSurvives(each, node, all))
+        && peers(node).stream().allMatch(each -> detectsLoss(each, node, after));
   }
 
   /**
-   * Whether a node that has an old membership still has someone who tells it so. Nodes that were
-   * removed and then get old copies of their disks, all of them, would form a group of their own.
+   * Returns whether the membership in the log of {@code each}, which may be obsolete, also survives the replacement. Otherwise removed nodes that are all restored from old copies could form a second group.
    */
-  private boolean survivesOnItsOwn(SimNode each, SimNode replaced, Set<Long> losing) {
-    Membership its = each.status().membership();
-    return !its.quorum().voters().contains(replaced.id()) || survives(its, losing);
+  private boolean localMembershipSurvives(SimNode each, SimNode replaced, Set<Long> losing) {
+    Membership membership = each.status().membership();
+    return !membership.quorum().voters().contains(replaced.id()) || survives(membership, losing);
   }
 
-  /** A start from before the node last had no vote says nothing any more. */
-  private static boolean notices(SimNode peer, SimNode node, DiskState after) {
+  /**
+   * Returns whether a peer would detect the replacement: it has recorded a start of the node that the new contents do not include, and that record is not obsolete according to {@link Starts#since}.
+   */
+  private static boolean detectsLoss(SimNode peer, SimNode node, DiskState after) {
     Starts.Known known = peer.promised().starts().others().get(node.id());
     return known != null
         && !after.starts().remembers(known.boot())
@@ -161,7 +155,7 @@ public final class Tolerance {
     Set<Long> witnesses = new HashSet<>();
     for (SimNode each : nodes) {
       boolean isVoter = each.status().membership().quorum().voters().contains(node.id());
-      if (each != node && isVoter && notices(each, node, after)) {
+      if (each != node && isVoter && detectsLoss(each, node, after)) {
         witnesses.add(each.id());
       }
     }

@@ -15,44 +15,55 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node whose disk was emptied or replaced says nothing to those that know of its earlier starts,
- * until a committed configuration has taken its vote away: it may have forgotten votes and entries
- * that the group relies on. If the configuration that gave it a vote was never committed, it may
- * speak to those that have dropped it, and to all once there is a leader without it.
+ * Checks that a node whose disk was wiped or replaced does not take part in the protocol as a voter. It may have forgotten its votes and acknowledged entries, so it could vote twice in one term or help to elect a leader that lacks a committed entry.
+ * 
+ * <p>The peers that can detect the loss, because they have recorded an earlier start of the node, are its <em>witnesses</em>. The node must send them no Raft message until a committed configuration has removed it from the voters. If the configuration that made it a voter was never committed, it may send messages to witnesses that have discarded that configuration, and to all of them once a leader is elected without it.
  */
 public final class DiskLosses implements Invariant {
   private static final class Loss {
-    /** Those that must notice it. */
+    /**
+     * The peers that must detect the loss.
+     */
     final Set<Long> witnesses;
 
-    /** Whether its vote has been taken away since. */
-    boolean isOut;
+    /**
+     * Whether the node is no longer a voter.
+     */
+    boolean isDemoted;
 
-    /** The configuration without its vote, which it must have before it gets one. */
-    @Nullable EntryBatch outAt;
+    /**
+     * The configuration in which the node is not a voter. The node must have stored it before it counts as repaired.
+     */
+    @Nullable EntryBatch demotedAt;
 
-    /** Whether it may have no vote any more for another reason. */
-    boolean isChanged;
+    /**
+     * Whether the node need not be promoted again, because it was not a voter or an operator has changed its membership.
+     */
+    boolean mayStayDemoted;
 
-    Loss(Set<Long> witnesses, boolean isOut, boolean isChanged) {
+    Loss(Set<Long> witnesses, boolean isDemoted, boolean mayStayDemoted) {
       this.witnesses = witnesses;
-      this.isOut = isOut;
-      this.isChanged = isChanged;
+      this.isDemoted = isDemoted;
+      this.mayStayDemoted = mayStayDemoted;
     }
 
     boolean isRepaired(NodeView node) {
-      return outAt == null || node.promised().has(outAt.lastIndex(), outAt.term());
+      return demotedAt == null || node.promised().has(demotedAt.lastIndex(), demotedAt.term());
     }
   }
 
   private final TreeMap<Long, Loss> losses = new TreeMap<>();
 
-  /** The nodes that the latest membership change concerns; a part of it may still be due. */
+  /**
+   * The nodes affected by the latest membership change, which may still be in progress.
+   */
   private Set<Long> changing = Set.of();
 
   private @Nullable Membership membership;
 
-  /** The entry that holds it. */
+  /**
+   * The batch that contains the last committed membership.
+   */
   private @Nullable EntryBatch latest;
 
   /** The last committed membership; null if it is still the first one. */
@@ -60,39 +71,46 @@ public final class DiskLosses implements Invariant {
     return membership;
   }
 
-  /** The entry that holds it; 0 for the first one. */
+  /**
+   * Returns the index of the last committed membership, or 0 for the initial one.
+   */
   public long membershipIndex() {
     return latest == null ? 0 : latest.lastIndex();
   }
 
   /**
-   * A node's disk was emptied or replaced.
-   *
-   * @param witnesses the nodes that remember a start of which the node does not know any more
-   * @param voter whether it may have had a vote
+   * Records that a node's disk was wiped or replaced.
+   * @param witnesses the peers that have recorded a start of the node that is missing from its new disk
+   * @param voter whether the node may have been a voter
    */
   public void lost(long node, Set<Long> witnesses, boolean voter) {
     losses.values().forEach(each -> each.witnesses.remove(node));
     Loss loss = new Loss(new HashSet<>(witnesses), !voter, !voter || changing.contains(node));
-    loss.outAt = voter ? null : latest;
+    loss.demotedAt = voter ? null : latest;
     losses.put(node, loss);
   }
 
-  /** A membership change concerns these nodes, so that they need not become voters again. */
+  /**
+   * Records that an operator is changing the membership of these nodes, so they are no longer expected to be promoted again.
+   */
   public void changing(Set<Long> nodes) {
     changing = nodes;
-    losses.forEach((node, loss) -> loss.isChanged |= nodes.contains(node));
+    losses.forEach((node, loss) -> loss.mayStayDemoted |= nodes.contains(node));
   }
 
-  /** Whether the group may still rely on what a node's disk has lost. */
+  /**
+   * Returns whether a node has lost its disk and has not yet been repaired and promoted again.
+   */
   public boolean isOpen(long node) {
     return losses.containsKey(node);
   }
 
-  /** Whether a node is to be a voter again, as it was before its disk was emptied or replaced. */
+  /**
+   * Returns whether a node that lost its disk is expected to become a voter again.
+   */
   public boolean isAwaited(long node) {
     Loss loss = losses.get(node);
-    return loss != null && !loss.isChanged;
+    return loss != null && !loss.mayStayDemoted;
   }
 
   @Override
@@ -114,23 +132,24 @@ public final class DiskLosses implements Invariant {
       }
       boolean votes = configuration.membership().quorum().voters().contains(each.id());
       if (!votes) {
-        loss.outAt = loss.isOut ? loss.outAt : batch;
-        loss.isOut = true;
+        loss.demotedAt = loss.isDemoted ? loss.demotedAt : batch;
+        loss.isDemoted = true;
         each.promised().forgetBefore();
-      } else if (loss.isOut && loss.isRepaired(each)) {
+      } else if (loss.isDemoted && loss.isRepaired(each)) {
         each.promised().forgetBefore();
         losses.remove(each.id());
       } else {
-        // It has got its vote for what it acknowledged before it lost its disk.
-        loss.isOut = false;
+        // The node is a voter on the basis of acknowledgements that it sent before it lost its
+        // disk, so it still has to be demoted.
+        loss.isDemoted = false;
       }
     }
   }
 
   /**
-   * A node may have a vote by a configuration that is not committed. A leader without that one was
-   * elected by a majority that does not have it, so it had not taken effect, and what the node said
-   * has decided nothing: it would have needed a majority of the voters from before too.
+   * Treats a node as demoted when a leader is elected, if the node is a voter in neither the leader's membership nor the committed one.
+   * 
+   * <p>Such a node can only have been a voter in an uncommitted configuration. The majority that elected the leader does not have that configuration, and any decision under it would also have needed a majority of the previous voters. No decision therefore depends on the data that the node lost.
    */
   @Override
   public void onStep(GroupView group, NodeView node, Status before, Status after) {
@@ -140,11 +159,11 @@ public final class DiskLosses implements Invariant {
     }
     losses.forEach(
         (lost, loss) -> {
-          if (!loss.isOut
+          if (!loss.isDemoted
               && !committed.quorum().voters().contains(lost)
               && !after.membership().quorum().voters().contains(lost)) {
-            loss.isOut = true;
-            loss.outAt = latest;
+            loss.isDemoted = true;
+            loss.demotedAt = latest;
           }
         });
   }
@@ -153,7 +172,7 @@ public final class DiskLosses implements Invariant {
   public void onTruncate(GroupView group, NodeView node, long firstIndex) {
     losses.forEach(
         (lost, loss) -> {
-          if (loss.witnesses.contains(node.id()) && !hasVote(node, lost, firstIndex)) {
+          if (loss.witnesses.contains(node.id()) && !isVoter(node, lost, firstIndex)) {
             loss.witnesses.remove(node.id());
           }
         });
@@ -161,17 +180,21 @@ public final class DiskLosses implements Invariant {
 
   @Override
   public void onInstall(GroupView group, NodeView node, SnapshotMark mark) {
-    knows(node, mark.membership());
+    updateWitness(node, mark.membership());
   }
 
-  /** A crash may have taken a configuration from the log that was not durable there. */
+  /**
+   * Re-evaluates a restarted witness, because the crash may have discarded a configuration that was not yet durable.
+   */
   @Override
   public void onStart(GroupView group, NodeView node, DiskState promised, StoredLog found) {
-    knows(node, node.status().membership());
+    updateWitness(node, node.status().membership());
   }
 
-  /** A node relies on nothing that those have said who have no vote by all that it knows. */
-  private void knows(NodeView node, Membership all) {
+  /**
+   * Removes a node from the witnesses of those nodes that are not voters in its membership, because it does not rely on their votes or acknowledgements.
+   */
+  private void updateWitness(NodeView node, Membership all) {
     losses.forEach(
         (lost, loss) -> {
           if (!all.quorum().voters().contains(lost)) {
@@ -180,27 +203,29 @@ public final class DiskLosses implements Invariant {
         });
   }
 
-  /** Whether a node gives another one a vote by its log up to an entry. */
-  private boolean hasVote(NodeView node, long other, long before) {
+  /**
+   * Returns whether {@code other} may be a voter according to the entries of the node's log that precede index {@code before}.
+   */
+  private boolean isVoter(NodeView node, long other, long before) {
     Membership committed = membership;
-    boolean hasVote = false;
+    boolean isVoter = false;
     for (EntryBatch each : node.written().all()) {
       if (each.firstIndex() < before
           && each.payload() instanceof Payload.Configuration configuration) {
         if (each.lastIndex() <= node.now().commitIndex()) {
           committed = configuration.membership();
         } else {
-          hasVote |= configuration.membership().quorum().voters().contains(other);
+          isVoter |= configuration.membership().quorum().voters().contains(other);
         }
       }
     }
-    return hasVote || committed == null || committed.quorum().voters().contains(other);
+    return isVoter || committed == null || committed.quorum().voters().contains(other);
   }
 
   @Override
   public void onSend(GroupView group, NodeView node, long to, Message message) {
     Loss loss = losses.get(node.id());
-    if (loss != null && !loss.isOut && loss.witnesses.contains(to)) {
+    if (loss != null && !loss.isDemoted && loss.witnesses.contains(to)) {
       group.violate(
           name(),
           "node %d has lost its data and sends %s to %d, which knew an earlier start of it"

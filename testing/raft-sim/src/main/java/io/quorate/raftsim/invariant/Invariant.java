@@ -22,7 +22,9 @@ public interface Invariant {
    */
   default void onStart(GroupView group, NodeView node, DiskState promised, StoredLog found) {}
 
-  /** A node's disk was emptied or replaced, so that it may have forgotten what it has said. */
+  /**
+   * A node's disk was wiped or replaced, so it may have lost votes and acknowledged entries.
+   */
   default void onLost(GroupView group, NodeView node) {}
 
   /** A node has taken a step. */
@@ -40,7 +42,9 @@ public interface Invariant {
   /** A node is about to send a message. */
   default void onSend(GroupView group, NodeView node, long to, Message message) {}
 
-  /** A batch is committed: a node reports it as the first one. */
+  /**
+   * A batch was committed, and {@code node} is the first to report it.
+   */
   default void onAgreed(GroupView group, NodeView node, EntryBatch batch) {}
 
   /** A node has applied a command with this hash. */

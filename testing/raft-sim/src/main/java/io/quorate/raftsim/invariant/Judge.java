@@ -47,7 +47,9 @@ public final class Judge implements GroupView {
         losses);
   }
 
-  /** The disks that were emptied or replaced. */
+  /**
+   * Returns the invariant that tracks wiped and replaced disks.
+   */
   public DiskLosses losses() {
     return losses;
   }
@@ -94,11 +96,11 @@ public final class Judge implements GroupView {
   /** Records the entries that a node has committed in a step. */
   public void committed(NodeView node, Status before, Status after) {
     if (after.commitIndex() > before.commitIndex()) {
-      agree(node, before.commitIndex(), after);
+      recordCommitted(node, before.commitIndex(), after);
     }
   }
 
-  private void agree(NodeView node, long before, Status after) {
+  private void recordCommitted(NodeView node, long before, Status after) {
     StoredLog log = node.written();
     long index = Math.max(before, log.baseIndex());
     if (index > before && (agreed.term(index) != log.term(index))) {

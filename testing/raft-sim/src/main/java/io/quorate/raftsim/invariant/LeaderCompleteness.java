@@ -17,7 +17,7 @@ final class LeaderCompleteness implements Invariant {
   private final TreeMap<Long, StoredLog> elected = new TreeMap<>();
 
   /** The term in which the last entry was committed. */
-  private long agreedInTerm;
+  private long committedInTerm;
 
   @Override
   public String name() {
@@ -34,7 +34,7 @@ final class LeaderCompleteness implements Invariant {
     elected.put(term, log);
     long last = group.agreed().lastIndex();
     EntryBatch batch = group.agreed().batchOf(last);
-    if (batch != null && agreedInTerm < term) {
+    if (batch != null && committedInTerm < term) {
       require(group, term, log, batch);
     }
   }
@@ -42,8 +42,8 @@ final class LeaderCompleteness implements Invariant {
   @Override
   public void onAgreed(GroupView group, NodeView node, EntryBatch batch) {
     // An entry of an old term may be committed in a later one.
-    agreedInTerm = node.status().hardState().term();
-    for (Map.Entry<Long, StoredLog> each : elected.tailMap(agreedInTerm, false).entrySet()) {
+    committedInTerm = node.status().hardState().term();
+    for (Map.Entry<Long, StoredLog> each : elected.tailMap(committedInTerm, false).entrySet()) {
       require(group, each.getKey(), each.getValue(), batch);
     }
   }

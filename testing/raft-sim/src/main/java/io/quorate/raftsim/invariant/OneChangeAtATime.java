@@ -41,15 +41,15 @@ final class OneChangeAtATime implements Invariant {
       group.violate(
           name(), "node %d changes from %s to %s in one step".formatted(node.id(), before, after));
     }
-    long agreed = node.now().commitIndex();
-    if (node.written().term(agreed) != batch.term()) {
+    long commitIndex = node.now().commitIndex();
+    if (node.written().term(commitIndex) != batch.term()) {
       group.violate(
           name(),
           "node %d appends a configuration before an entry of its term %d is committed"
               .formatted(node.id(), batch.term()));
     }
     for (EntryBatch each : node.written().all()) {
-      if (each.firstIndex() > agreed && each.payload() instanceof Payload.Configuration) {
+      if (each.firstIndex() > commitIndex && each.payload() instanceof Payload.Configuration) {
         group.violate(
             name(),
             "node %d appends a configuration at %d before the one at %d is committed"

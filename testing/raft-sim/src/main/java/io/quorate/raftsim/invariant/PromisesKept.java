@@ -6,8 +6,7 @@ import io.quorate.raftsim.disk.DiskState;
 import io.quorate.raftsim.disk.StoredLog;
 
 /**
- * Writes that were reported as durable are there after a crash, or the node detects that entries
- * are missing. Violated by a bug in the store, or by a disk that lies.
+ * Writes that were reported as durable survive a crash, or else the node detects that entries are missing. Violated by a bug in the store, or by a disk that acknowledges an fsync without persisting the data.
  */
 final class PromisesKept implements Invariant {
   @Override
@@ -28,8 +27,8 @@ final class PromisesKept implements Invariant {
     }
     for (EntryBatch batch : promised.log().all()) {
       if (batch.lastIndex() > found.baseIndex() && found.term(batch.lastIndex()) != batch.term()) {
-        // A later truncation may have removed it: then an entry of a later term is there, or
-        // only the truncation was durable.
+        // A later truncation may have reached the disk without being reported as durable, so a
+        // missing entry is a violation only if it is committed.
         if (batch.lastIndex() <= group.agreed().lastIndex()
             && group.agreed().term(batch.lastIndex()) == batch.term()) {
           group.violate(

@@ -12,10 +12,14 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Endpoint {
 
-  /** A message has arrived; it is lost if the node is down. */
+  /**
+   * Delivers a Raft message, which is lost if the node is down.
+   */
   void deliver(long from, Message message);
 
-  /** A message about starts has arrived; it is lost if the node is down. */
+  /**
+   * Delivers a message of the start handshake, which is lost if the node is down.
+   */
   default void deliver(long from, StartMessage message) {}
 
   /** Delivers a message with its sender's stamp. */
@@ -33,12 +37,16 @@ public interface Endpoint {
     return true;
   }
 
-  /** Messages to a node were lost. */
+  /**
+   * Reports that messages to a node were lost.
+   */
   void unreachable(long node);
 
   /** The sink for a snapshot; null if the node is down. */
   @Nullable SnapshotSink snapshot(Message.InstallSnapshot install);
 
-  /** How many times the node was started; messages to an earlier start are lost. */
+  /**
+   * Returns a number that changes whenever the node crashes or restarts, which aborts snapshot transfers to it.
+   */
   long starts();
 }

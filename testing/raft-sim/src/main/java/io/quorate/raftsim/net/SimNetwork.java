@@ -54,8 +54,7 @@ public final class SimNetwork {
   }
 
   /**
-   * Snapshots that begin to travel before a time make no progress until then; {@code held} is told
-   * of each.
+   * Delays every snapshot transfer that starts before {@code untilNanos} until that time, and calls {@code held} for each.
    */
   public void holdSnapshots(long untilNanos, Runnable held) {
     snapshotsHeldUntil = untilNanos;
@@ -74,12 +73,14 @@ public final class SimNetwork {
 
   void send(long from, long to, Message message, long stamp) {
     if (message instanceof Message.TimeoutNow && random.nextDouble() < habits.deafLeaver()) {
-      deafen(from);
+      cutInboundLinks(from);
     }
     send(from, to, message.term(), target -> target.deliver(from, message, stamp));
   }
 
-  /** The same for a message about starts. */
+  /**
+   * Sends a message of the start handshake, or loses it.
+   */
   public void send(long from, long to, StartMessage message) {
     send(from, to, message, IdentityStamp.ABSENT);
   }
@@ -102,9 +103,9 @@ public final class SimNetwork {
       }
       return;
     }
-    carry(from, to, delivery);
+    scheduleDelivery(from, to, delivery);
     if (twice) {
-      carry(from, to, delivery);
+      scheduleDelivery(from, to, delivery);
     }
   }
 
@@ -112,7 +113,7 @@ public final class SimNetwork {
    * Cuts a node off from all messages, so that it still believes it is the leader after another one
    * was elected.
    */
-  private void deafen(long node) {
+  private void cutInboundLinks(long node) {
     for (long other : endpoints.keySet()) {
       links.cut(other, node);
     }
@@ -120,7 +121,7 @@ public final class SimNetwork {
     world.after((long) (-Math.log(1 - random.nextDouble()) * 2 * habits.lateNanos()), links::heal);
   }
 
-  private void carry(long from, long to, Consumer<Endpoint> delivery) {
+  private void scheduleDelivery(long from, long to, Consumer<Endpoint> delivery) {
     Endpoint target = endpoints.get(to);
     if (target == null) {
       return;
@@ -140,7 +141,7 @@ public final class SimNetwork {
   }
 
   /** Transfers a snapshot, piece by piece; returns whether all of it has arrived. */
-  CompletableFuture<Boolean> carrySnapshot(
+  CompletableFuture<Boolean> transferSnapshot(
       long from, long to, Message.InstallSnapshot install, SnapshotBytes bytes) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     Endpoint target = endpoints.get(to);
@@ -194,8 +195,8 @@ public final class SimNetwork {
     }
 
     private void piece(Endpoint target, SnapshotSink sink) {
-      boolean gone = target.starts() != startOfTarget || !links.isOpen(from, to);
-      if (gone || random.nextDouble() < habits.brokenTransfer()) {
+      boolean disconnected = target.starts() != startOfTarget || !links.isOpen(from, to);
+      if (disconnected || random.nextDouble() < habits.brokenTransfer()) {
         sink.abort();
         end(false);
         return;

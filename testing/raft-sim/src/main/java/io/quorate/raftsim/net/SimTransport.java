@@ -26,7 +26,9 @@ public final class SimTransport implements Transport {
     boolean opens(long to, Message message);
   }
 
-  /** Inspects messages about starts before they are sent. */
+  /**
+   * Inspects messages of the start handshake before they are sent.
+   */
   @FunctionalInterface
   public interface StartGate {
     /** Whether the message may be sent. */
@@ -50,7 +52,9 @@ public final class SimTransport implements Transport {
     this(network, from, gate, (to, message) -> true);
   }
 
-  /** The same with a gate for messages about starts. */
+  /**
+   * Creates the transport of a node, with an additional gate for messages of the start handshake.
+   */
   public SimTransport(SimNetwork network, long from, Gate gate, StartGate startGate) {
     this.network = network;
     this.from = from;
@@ -94,7 +98,7 @@ public final class SimTransport implements Transport {
     if (!gate.opens(to, install)) {
       return new CompletableFuture<>();
     }
-    return network.carrySnapshot(from, to, install, snapshot);
+    return network.transferSnapshot(from, to, install, snapshot);
   }
 
   @Override

@@ -67,7 +67,9 @@ public final class Counts {
     return elections;
   }
 
-  /** Crashes. */
+  /**
+   * Returns the number of node crashes.
+   */
   public long crashes() {
     return crashes;
   }

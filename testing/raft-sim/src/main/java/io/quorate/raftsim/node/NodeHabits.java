@@ -1,13 +1,12 @@
 package io.quorate.raftsim.node;
 
 /**
- * The delays and crashes of a simulated node.
- *
+ * The scheduling delays and the crash rate of a simulated node.
  * @param laneNanos the mean time that a task waits for the consensus thread
- * @param applyNanos the same for the state machine's thread
- * @param fileNanos the same for the thread that reads and writes files
- * @param tasksMax the most tasks in a turn of the event loop
- * @param crashAtEffect the probability that a node crashes at an effect, 0 to 1
+ * @param applyNanos the mean time that a task waits for the state machine's thread
+ * @param fileNanos the mean time that a task waits for the file I/O thread
+ * @param tasksMax the maximum number of tasks in one iteration of the event loop
+ * @param crashAtEffect the probability that the node crashes just before a write or a send, 0 to 1
  */
 public record NodeHabits(
     long laneNanos, long applyNanos, long fileNanos, int tasksMax, double crashAtEffect) {

@@ -4,11 +4,10 @@ import io.quorate.raftsim.world.World;
 import java.util.function.BooleanSupplier;
 
 /**
- * The turns of the threads beside the event loop: they have no work at their end.
- *
- * @param isRunning whether the node has not crashed since
+ * Runs the tasks of a node's simulated state machine and file I/O threads. Unlike the event loop, these threads have nothing to flush after a batch of tasks, so {@link #endTurn} does nothing.
+ * @param isRunning returns false once the node has crashed, after which tasks are discarded
  */
-record QuietTurn(World world, long node, BooleanSupplier isRunning) implements SimLane.Consumer {
+record QuietTurn(World world, long node, BooleanSupplier isRunning) implements SimThread.Consumer {
   @Override
   public void task(Runnable task) {
     if (!isRunning.getAsBoolean()) {

@@ -42,8 +42,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One simulated node: its disk and clock survive crashes, its {@link Replica} is a real one.
- *
+ * A simulated node, which runs a real {@link Replica} on simulated threads, with a simulated clock and a disk that survives crashes.
  * @hidden
  */
 public final class SimNode implements NodeView, Endpoint {
@@ -57,12 +56,12 @@ public final class SimNode implements NodeView, Endpoint {
   private final Storage storage;
   private final Function<SimMember, StateMachine> machines;
   private final SimClock clock;
-  private final SplittableRandom laneRandom;
+  private final SplittableRandom schedulingRandom;
   private final SplittableRandom crashRandom;
   private final SplittableRandom electionRandom;
   private NodeHabits habits;
   private LongSupplier restoreNanos = () -> 0;
-  private @Nullable Start running;
+  private @Nullable Incarnation running;
 
   /** The status after the latest step. */
   @SuppressWarnings("NullAway.Init")
@@ -76,31 +75,31 @@ public final class SimNode implements NodeView, Endpoint {
   private final long ticksEveryNanos;
 
   /** The state of the node between a start and a crash. */
-  private final class Start implements StoreWatcher {
-    private final SimLane loop =
-        new SimLane(
+  private final class Incarnation implements StoreWatcher {
+    private final SimThread loop =
+        new SimThread(
             world,
-            () -> waitFor(habits.laneNanos()),
-            () -> 1 + laneRandom.nextInt(habits.tasksMax()),
+            () -> randomDelay(habits.laneNanos()),
+            () -> 1 + schedulingRandom.nextInt(habits.tasksMax()),
             new LoopTurn(this));
     private final QuietTurn quiet = new QuietTurn(world, id(), () -> running == this);
-    private final SimLane apply =
-        new SimLane(world, () -> waitFor(habits.applyNanos()), () -> 1, quiet);
-    private final SimLane slow =
-        new SimLane(world, () -> waitFor(habits.fileNanos()), () -> 1, quiet);
-    private final OwnMember own = new OwnMember(SimNode.this, world, clock, apply);
+    private final SimThread apply =
+        new SimThread(world, () -> randomDelay(habits.applyNanos()), () -> 1, quiet);
+    private final SimThread fileIo =
+        new SimThread(world, () -> randomDelay(habits.fileNanos()), () -> 1, quiet);
+    private final LocalMember member = new LocalMember(SimNode.this, world, clock, apply);
     private final WatchedMachine machine =
         WatchedMachine.of(
-            machines.apply(own),
+            machines.apply(member),
             storage,
             (index, hash) -> judge.applied(SimNode.this, index, hash));
     private final WatchedStore store;
     private final SnapshotVault vault;
     private final Replica replica;
     private final List<Proposal> proposals = new ArrayList<>();
-    private boolean tickWaits;
+    private boolean tickPending;
 
-    Start(NodeDisk.Opened opened, StoredLog found) {
+    Incarnation(NodeDisk.Opened opened, StoredLog found) {
       store = new WatchedStore(opened.store(), this, found, storage.promised());
       storage.machineStore().onWrite(this::beforeEffect);
       vault =
@@ -116,24 +115,24 @@ public final class SimNode implements NodeView, Endpoint {
               store,
               vault,
               machine,
-              new SimTransport(network, id(), this::mayLeave, this::mayLeave),
-              new Lanes(loop, apply, slow),
+              new SimTransport(network, id(), this::beforeSend, this::beforeSend),
+              new Lanes(loop, apply, fileIo),
               clock,
               electionRandom,
               change -> {
                 world.note("role " + change.role(), id(), change.term(), change.leader());
-                own.roleChanged(change);
+                member.roleChanged(change);
               },
               why -> stopped(this, why));
     }
 
-    private boolean mayLeave(long to, Object message) {
+    private boolean beforeSend(long to, Object message) {
       if (running != this) {
         return false;
       }
       beforeEffect();
-      if (message instanceof Message said) {
-        judge.sends(SimNode.this, to, said);
+      if (message instanceof Message raftMessage) {
+        judge.sends(SimNode.this, to, raftMessage);
       }
       world.trace().say(world.nowNanos(), () -> id() + " -> " + to + " " + message);
       return true;
@@ -175,14 +174,14 @@ public final class SimNode implements NodeView, Endpoint {
       store.die();
       loop.die();
       apply.die();
-      slow.die();
+      fileIo.die();
     }
   }
 
-  private final class LoopTurn implements SimLane.Consumer {
-    private final Start start;
+  private final class LoopTurn implements SimThread.Consumer {
+    private final Incarnation start;
 
-    LoopTurn(Start start) {
+    LoopTurn(Incarnation start) {
       this.start = start;
     }
 
@@ -197,7 +196,9 @@ public final class SimNode implements NodeView, Endpoint {
     }
   }
 
-  /** A node whose state machines only apply commands. */
+  /**
+   * Creates and starts a node whose state machines need no {@link SimMember}.
+   */
   public SimNode(
       World world,
       SimNetwork network,
@@ -208,10 +209,12 @@ public final class SimNode implements NodeView, Endpoint {
       SnapshotMark beginning,
       Supplier<StateMachine> machines,
       NodeHabits habits) {
-    this(world, network, judge, counts, config, disk, beginning, own -> machines.get(), habits);
+    this(world, network, judge, counts, config, disk, beginning, member -> machines.get(), habits);
   }
 
-  /** Creates a node, which is down; each start gets an empty state machine. */
+  /**
+   * Creates and starts a node. Each start gets a new state machine from {@code machines}.
+   */
   public SimNode(
       World world,
       SimNetwork network,
@@ -231,7 +234,7 @@ public final class SimNode implements NodeView, Endpoint {
     this.habits = habits;
     storage = new Storage(disk, beginning);
     clock = new SimClock(world);
-    laneRandom = world.stream("lanes " + id());
+    schedulingRandom = world.stream("lanes " + id());
     crashRandom = world.stream("crashes " + id());
     electionRandom =
         world.stream(
@@ -240,11 +243,11 @@ public final class SimNode implements NodeView, Endpoint {
     start();
     network.join(id(), this);
     judge.join(this);
-    world.after(laneRandom.nextLong(ticksEveryNanos), this::tick);
+    world.after(schedulingRandom.nextLong(ticksEveryNanos), this::tick);
   }
 
-  private long waitFor(long meanNanos) {
-    return (long) (-Math.log(1 - laneRandom.nextDouble()) * meanNanos);
+  private long randomDelay(long meanNanos) {
+    return (long) (-Math.log(1 - schedulingRandom.nextDouble()) * meanNanos);
   }
 
   /** Starts the node from its disk. Does nothing if it is running. */
@@ -254,11 +257,11 @@ public final class SimNode implements NodeView, Endpoint {
     }
     try {
       NodeDisk.Opened opened = storage.open();
-      clock.restart(laneRandom.nextLong(1L << 40));
-      StoredLog found = Found.entries(opened);
+      clock.restart(schedulingRandom.nextLong(1L << 40));
+      StoredLog found = RecoveredLog.entries(opened);
       written = found;
       starts++;
-      Start start = new Start(opened, found);
+      Incarnation start = new Incarnation(opened, found);
       status = start.replica.status();
       judge.started(this, promised(), found);
       promised().reopened(opened.restored(), found.copy());
@@ -282,7 +285,7 @@ public final class SimNode implements NodeView, Endpoint {
 
   /** Crashes the node; writes that are not durable are lost. Does nothing if it is down. */
   public void crash() {
-    Start start = running;
+    Incarnation start = running;
     if (start == null) {
       return;
     }
@@ -294,7 +297,7 @@ public final class SimNode implements NodeView, Endpoint {
     world.note("crash", id(), status.hardState().term(), status.lastIndex());
   }
 
-  private void stopped(Start start, Throwable why) {
+  private void stopped(Incarnation start, Throwable why) {
     if (start.store.hasFailed()) {
       counts.diskFailure();
       world.note("disk failed", id(), 0, 0);
@@ -304,15 +307,17 @@ public final class SimNode implements NodeView, Endpoint {
     }
   }
 
-  /** Its disk has failed: stops the node; it is restarted later, with a working disk. */
-  private void fail(Start start) {
+  /**
+   * Stops the node after a disk failure, and schedules a restart.
+   */
+  private void fail(Incarnation start) {
     if (running == start) {
       crash();
-      world.after(laneRandom.nextLong(20 * ticksEveryNanos), this::start);
+      world.after(schedulingRandom.nextLong(20 * ticksEveryNanos), this::start);
     }
   }
 
-  private void guarded(Start start, Runnable task) {
+  private void guarded(Incarnation start, Runnable task) {
     if (running != start) {
       return;
     }
@@ -341,38 +346,38 @@ public final class SimNode implements NodeView, Endpoint {
   }
 
   private void tick() {
-    Start start = running;
-    if (start != null && !start.tickWaits) {
-      start.tickWaits = true;
+    Incarnation start = running;
+    if (start != null && !start.tickPending) {
+      start.tickPending = true;
       start.loop.execute(
           () -> {
-            start.tickWaits = false;
+            start.tickPending = false;
             start.replica.tick();
           });
     }
-    world.after(ticksEveryNanos / 2 + laneRandom.nextLong(ticksEveryNanos), this::tick);
+    world.after(ticksEveryNanos / 2 + schedulingRandom.nextLong(ticksEveryNanos), this::tick);
   }
 
   /** Pauses the node, while time goes on and messages are queued. */
   public void pause() {
-    Start start = running;
+    Incarnation start = running;
     if (start != null && !paused) {
       paused = true;
       start.loop.pause();
       start.apply.pause();
-      start.slow.pause();
+      start.fileIo.pause();
       world.note("pause", id(), 0, 0);
     }
   }
 
   /** Resumes the node. */
   public void resume() {
-    Start start = running;
+    Incarnation start = running;
     if (start != null && paused) {
       paused = false;
       start.loop.resume();
       start.apply.resume();
-      start.slow.resume();
+      start.fileIo.resume();
       world.note("resume", id(), 0, 0);
     }
   }
@@ -392,7 +397,9 @@ public final class SimNode implements NodeView, Endpoint {
     restoreNanos = nanos;
   }
 
-  /** Replaces its delays and crashes. */
+  /**
+   * Replaces the node's scheduling delays and crash rate.
+   */
   public void behave(NodeHabits other) {
     habits = other;
   }
@@ -402,19 +409,23 @@ public final class SimNode implements NodeView, Endpoint {
     clock.rate(rate);
   }
 
-  /** Its disk. */
+  /**
+   * Returns the node's disk.
+   */
   public NodeDisk disk() {
     return storage.disk();
   }
 
-  /** Its disk with older copies. */
+  /**
+   * Returns the node's storage, which can be wiped or restored from older copies.
+   */
   public Storage storage() {
     return storage;
   }
 
   /** Runs a task with the replica, on its event loop; returns false if the node is down. */
   public boolean onLoop(Consumer<Replica> task) {
-    Start start = running;
+    Incarnation start = running;
     if (start == null) {
       return false;
     }
@@ -429,7 +440,7 @@ public final class SimNode implements NodeView, Endpoint {
    * @return false if the node is down
    */
   public boolean propose(byte[] command, BiConsumer<byte[], Throwable> done) {
-    Start start = running;
+    Incarnation start = running;
     if (start == null) {
       return false;
     }
@@ -449,7 +460,7 @@ public final class SimNode implements NodeView, Endpoint {
 
   /** Reads from the state machine, linearizably; otherwise like {@link #propose}. */
   public <T> boolean read(Function<StateMachine, T> lookup, BiConsumer<T, Throwable> done) {
-    Start start = running;
+    Incarnation start = running;
     if (start == null) {
       return false;
     }
@@ -460,7 +471,7 @@ public final class SimNode implements NodeView, Endpoint {
     return true;
   }
 
-  private <T> void listen(Start start, CompletableFuture<T> result, BiConsumer<T, Throwable> done) {
+  private <T> void listen(Incarnation start, CompletableFuture<T> result, BiConsumer<T, Throwable> done) {
     CompletableFuture<T> unused =
         result.whenComplete(
             (value, failure) -> {
@@ -499,7 +510,7 @@ public final class SimNode implements NodeView, Endpoint {
 
   @Override
   public @Nullable SnapshotSink snapshot(Message.InstallSnapshot install) {
-    Start start = running;
+    Incarnation start = running;
     return start == null ? null : start.vault.incoming(install);
   }
 

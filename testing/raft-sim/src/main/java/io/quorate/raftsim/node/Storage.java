@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The disk of a node, the contents that it must have, and older copies of both. The contents are
- * emptied or replaced only while the node is down.
- *
+ * A node's disk, together with the contents that it has reported as durable and older copies of both. Supports the operator faults that wipe or replace a disk, which may be used only while the node is down.
  * @hidden
  */
 public final class Storage {
@@ -35,7 +33,9 @@ public final class Storage {
   private DiskState promised;
   private boolean keepsCopies;
 
-  /** Set from the start of a restore until its result is durable. */
+  /**
+   * Whether the state machine has begun to restore a snapshot and the result is not yet durable.
+   */
   boolean isRestoring;
 
   Storage(NodeDisk disk, SnapshotMark beginning) {
@@ -54,9 +54,9 @@ public final class Storage {
   }
 
   /**
-   * Every other time the store survives the loss of the log, as it would on a volume of its own.
+   * Wipes the state machine's store on every second loss of the log, or if it is partly restored. Otherwise the store survives, as it would on a separate volume.
    */
-  private void loseMachine() {
+  private void maybeWipeMachineStore() {
     if (needsItsSnapshot() || replacements++ % 2 == 1) {
       machineStore.replace(Map.of());
     }
@@ -89,12 +89,16 @@ public final class Storage {
     keepsCopies = true;
   }
 
-  /** What the disk holds once it is empty and the node starts. */
+  /**
+   * Returns the state from which the node would start if its disk were wiped.
+   */
   public DiskState empty() {
     return new DiskState(beginning);
   }
 
-  /** What the disk would hold with each of the copies, the oldest first. */
+  /**
+   * Returns the state of each older copy, oldest first.
+   */
   public List<DiskState> copies() {
     return copies.stream().map(Copy::promised).toList();
   }
@@ -107,15 +111,17 @@ public final class Storage {
   /** Deletes the contents. */
   public void wipe() {
     disk.wipe();
-    loseMachine();
-    become(empty());
+    maybeWipeMachineStore();
+    replaceExpected(empty());
   }
 
-  /** Drops the group; the next start joins it anew. */
+  /**
+   * Drops the group from the store, so that the node's next start creates it again.
+   */
   public void drop() {
     disk.drop();
-    loseMachine();
-    become(empty());
+    maybeWipeMachineStore();
+    replaceExpected(empty());
   }
 
   /** Deletes the contents, for a new node that will join a group whose members it does not know. */
@@ -136,10 +142,10 @@ public final class Storage {
     disk.restore(copy.contents);
     machineStore.replace(copy.machine);
     isRestoring = copy.isRestoring;
-    become(copy.promised.copy());
+    replaceExpected(copy.promised.copy());
   }
 
-  private void become(DiskState next) {
+  private void replaceExpected(DiskState next) {
     next.replaced(promised);
     promised = next;
   }

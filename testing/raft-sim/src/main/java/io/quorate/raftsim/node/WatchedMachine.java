@@ -12,7 +12,9 @@ import java.util.Map;
 class WatchedMachine implements StateMachine {
   /** Receives applied commands. */
   interface Applied {
-    /** A command was applied; {@code hash} covers it and its result. */
+    /**
+     * Called before a command is applied, with the hash of its bytes.
+     */
     void applied(long index, long hash);
   }
 

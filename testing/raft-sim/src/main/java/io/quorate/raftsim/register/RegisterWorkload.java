@@ -21,22 +21,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes, compares and reads registers, and checks each result. The versions make the checks cheap:
- * an operation that began when version v of a register was known must not see an older one; a write
- * must create a newer one; a version has one value; an operation that was refused is never applied,
- * and none is applied twice.
+ * A workload of writes, compare-and-set operations and reads on registers, which checks each result. Register versions make these checks cheap. An operation that starts after version v was observed must not see an older version, and a write must create a newer one. Each version has one value, and a rejected operation is never applied.
  */
 public final class RegisterWorkload implements Workload {
   private static final int KEYS = 4;
 
-  /** More operations than fit in a run. */
+  /**
+   * The capacity of the history, which is more than any run needs.
+   */
   private static final int OPERATIONS_MAX = 1_000_000;
 
   private final Map<Long, Long> values = new HashMap<>();
   private final long[] known = new long[KEYS];
   private final Set<Long> notDone = new HashSet<>();
   private final Set<Long> applied = new HashSet<>();
-  private Consumer<String> broken = what -> {};
+  private Consumer<String> onViolation = what -> {};
   private long operations;
 
   /** The register of the last write. */
@@ -47,7 +46,7 @@ public final class RegisterWorkload implements Workload {
 
   @Override
   public void begin(Consumer<String> told) {
-    broken = told;
+    onViolation = told;
   }
 
   /** Creates a state machine whose operations this workload checks. */
@@ -63,7 +62,7 @@ public final class RegisterWorkload implements Workload {
   private void applied(long operation) {
     applied.add(operation);
     if (notDone.contains(operation)) {
-      broken.accept("operation %d is applied, but was reported as refused".formatted(operation));
+      onViolation.accept("operation %d is applied, but was reported as refused".formatted(operation));
     }
   }
 
@@ -82,8 +81,8 @@ public final class RegisterWorkload implements Workload {
                       : (RegisterMachine) machine)
                   .read(key),
           outcome -> {
-            record(client, call, outcome, result -> shown(result.getLong(Long.BYTES)));
-            saw(key, before, outcome);
+            record(client, call, outcome, result -> valueOrNull(result.getLong(Long.BYTES)));
+            checkRead(key, before, outcome);
           });
       return;
     }
@@ -92,13 +91,13 @@ public final class RegisterWorkload implements Workload {
     int padding = client.random().nextInt(client.random().nextInt(6) == 0 ? 900 : 60);
     Call call =
         compare
-            ? call(client, key, Register.CAS, operation, shown(valueAt(key, before)))
+            ? call(client, key, Register.CAS, operation, valueOrNull(valueAt(key, before)))
             : call(client, key, Register.PUT, operation, null);
     client.propose(
         RegisterMachine.command(operation, key, compare ? before : -1, operation, padding),
         outcome -> {
           record(client, call, outcome, result -> compare ? result.get(2 * Long.BYTES) == 1 : null);
-          wrote(operation, key, before, compare, outcome);
+          checkWrite(operation, key, before, compare, outcome);
         });
   }
 
@@ -123,7 +122,7 @@ public final class RegisterWorkload implements Workload {
     return version == 0 ? 0 : requireNonNull(values.get(version * KEYS + key));
   }
 
-  private static @Nullable Object shown(long value) {
+  private static @Nullable Object valueOrNull(long value) {
     return value == 0 ? null : value;
   }
 
@@ -132,20 +131,20 @@ public final class RegisterWorkload implements Workload {
     return recorder.history();
   }
 
-  private void saw(int key, long before, Outcome outcome) {
+  private void checkRead(int key, long before, Outcome outcome) {
     if (outcome instanceof Outcome.Done done) {
       ByteBuffer result = ByteBuffer.wrap(done.result());
       long version = result.getLong();
-      learn(key, version, result.getLong());
+      observe(key, version, result.getLong());
       if (version < before) {
-        broken.accept(
+        onViolation.accept(
             "register %d is read at version %d, after %d was known"
                 .formatted(key, version, before));
       }
     }
   }
 
-  private void wrote(long operation, int key, long before, boolean compare, Outcome outcome) {
+  private void checkWrite(long operation, int key, long before, boolean compare, Outcome outcome) {
     switch (outcome) {
       case Outcome.Done done -> {
         ByteBuffer result = ByteBuffer.wrap(done.result());
@@ -155,20 +154,20 @@ public final class RegisterWorkload implements Workload {
         if (changed) {
           written = key;
         }
-        learn(key, version, value);
+        observe(key, version, value);
         if (version < before || (changed && version == before)) {
-          broken.accept(
+          onViolation.accept(
               "register %d is written at version %d, after %d was known"
                   .formatted(key, version, before));
         }
         if (changed != (value == operation) || (changed && compare && version != before + 1)) {
-          broken.accept("operation %d got the answer of another operation".formatted(operation));
+          onViolation.accept("operation %d got the answer of another operation".formatted(operation));
         }
       }
       case Outcome.NotDone no -> {
         notDone.add(operation);
         if (applied.contains(operation)) {
-          broken.accept(
+          onViolation.accept(
               "operation %d was applied, but is reported as refused".formatted(operation));
         }
       }
@@ -176,11 +175,11 @@ public final class RegisterWorkload implements Workload {
     }
   }
 
-  private void learn(int key, long version, long value) {
+  private void observe(int key, long version, long value) {
     known[key] = Math.max(known[key], version);
     Long other = values.putIfAbsent(version * KEYS + key, value);
     if (other != null && other != value) {
-      broken.accept(
+      onViolation.accept(
           "version %d of register %d has two values, %d and %d"
               .formatted(version, key, other, value));
     }

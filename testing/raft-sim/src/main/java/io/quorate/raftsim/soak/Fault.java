@@ -60,7 +60,7 @@ public record Fault(List<Kind> kinds, Duration lasts) {
     REMOVE;
 
     /** Whether it affects the links between nodes. */
-    boolean isOfLinks() {
+    boolean affectsLinks() {
       return switch (this) {
         case ISOLATE_LEADER, STALL_LEADER, MUTE_LEADER, DEAFEN_LEADER, ONE_WAY, RING -> true;
         default -> false;
@@ -68,12 +68,12 @@ public record Fault(List<Kind> kinds, Duration lasts) {
     }
 
     /** Whether it corrupts durable data. */
-    boolean isOfLogs() {
+    boolean corruptsLog() {
       return this == LOSE_END || this == FLIP_BIT;
     }
 
     /** Whether it changes the membership. */
-    boolean isOfMembers() {
+    boolean changesMembership() {
       return this == JOIN || this == REMOVE;
     }
   }
@@ -83,7 +83,7 @@ public record Fault(List<Kind> kinds, Duration lasts) {
     if (kinds.isEmpty()) {
       throw new IllegalArgumentException("kinds: [] (expected: at least one)");
     }
-    if (kinds.stream().filter(Kind::isOfLogs).count() > 1) {
+    if (kinds.stream().filter(Kind::corruptsLog).count() > 1) {
       throw new IllegalArgumentException(
           "kinds: %s (expected: at most one corrupt log, so that a majority is intact)"
               .formatted(kinds));

@@ -26,15 +26,12 @@ final class FaultPlan implements Iterator<Fault> {
   private int next;
 
   /**
-   * The last kind; it is not drawn again at once, so that faults that coincide are of different
-   * kinds.
+   * The kind that was drawn last. It is not repeated immediately, so that concurrent faults are of different kinds.
    */
   private Kind latest = Kind.CALM;
 
   /**
-   * A plan.
-   *
-   * @param kinds what can go wrong
+   * Creates a plan that draws from the given kinds of faults.
    */
   FaultPlan(long seed, Collection<Kind> kinds) {
     random = new SplittableRandom(seed);
@@ -51,15 +48,17 @@ final class FaultPlan implements Iterator<Fault> {
   public Fault next() {
     Kind first = draw();
     Duration lasts = Duration.ofMillis(random.nextInt(LASTS_MILLIS_MIN, LASTS_MILLIS_MAX));
-    if (first.isOfMembers() || random.nextInt(4) == 0) {
+    if (first.changesMembership() || random.nextInt(4) == 0) {
       Kind second = draw();
-      if (first.isOfLogs() && second.isOfLogs()) {
-        next--; // It is used when the first one has ended.
+      if (first.corruptsLog() && second.corruptsLog()) {
+        // Put the second kind back for the next fault, because only one log may be corrupt at a
+        // time.
+        next--;
         return Fault.of(first, lasts);
       }
       return new Fault(List.of(first, second), lasts);
     }
-    if (first.isOfLinks() && random.nextInt(LONG_EVERY) == 0) {
+    if (first.affectsLinks() && random.nextInt(LONG_EVERY) == 0) {
       lasts = Duration.ofMillis(random.nextInt(LONG_MILLIS_MIN, LONG_MILLIS_MAX));
     }
     return Fault.of(first, lasts);

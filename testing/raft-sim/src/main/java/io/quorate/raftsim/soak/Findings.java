@@ -9,15 +9,15 @@ final class Findings {
   private static final int KEPT_MAX = 100;
 
   private final CopyOnWriteArrayList<String> found = new CopyOnWriteArrayList<>();
-  private final Consumer<String> says;
+  private final Consumer<String> output;
 
-  Findings(Consumer<String> says) {
-    this.says = says;
+  Findings(Consumer<String> output) {
+    this.output = output;
   }
 
   void add(String what) {
     if (found.size() < KEPT_MAX && found.addIfAbsent(what)) {
-      says.accept("WRONG: " + what);
+      output.accept("WRONG: " + what);
     }
   }
 

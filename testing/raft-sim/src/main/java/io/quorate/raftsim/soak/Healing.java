@@ -3,10 +3,9 @@ package io.quorate.raftsim.soak;
 import java.io.IOException;
 
 /**
- * The steps that end a fault.
- *
- * @param heal ends the fault; others may still be active
- * @param settle runs after all faults have ended, and waits for what only a working group can do
+ * The two steps that end a fault.
+ * @param heal removes the fault, while other faults may still be active
+ * @param settle runs after all faults have been removed, and waits for work that needs a healthy group, such as a log repair or a membership change
  */
 record Healing(Step heal, Step settle) {
   /** A step that may fail. */
@@ -14,7 +13,9 @@ record Healing(Step heal, Step settle) {
     void run() throws IOException, InterruptedException;
   }
 
-  /** A healing without a second step. */
+  /**
+   * Returns the steps for a fault that needs no {@code settle} step.
+   */
   static Healing of(Step heal) {
     return new Healing(heal, () -> {});
   }

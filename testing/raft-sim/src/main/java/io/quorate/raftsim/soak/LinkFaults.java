@@ -23,46 +23,48 @@ final class LinkFaults {
     this.random = random;
   }
 
-  /** Changes the links from nodes to all others, those back, or both. */
+  /**
+   * Sets the state of the given nodes' outbound links, inbound links, or both.
+   */
   Healing around(List<Long> which, LinkState state, boolean out, boolean in) throws IOException {
-    return breaks(
+    return breakLinks(
         link -> (out && which.contains(link.from())) || (in && which.contains(link.to())), state);
   }
 
-  Healing oneWay(List<String> words) throws IOException {
-    List<Long> nodes = new ArrayList<>(group.numbers());
+  Healing oneWay(List<String> description) throws IOException {
+    List<Long> nodes = new ArrayList<>(group.nodeIds());
     Collections.shuffle(nodes, random);
     Link link = new Link(nodes.get(0), nodes.get(1));
-    words.add("[%d] not heard by [%d]".formatted(link.from(), link.to()));
-    return breaks(link::equals, LinkState.STALLED);
+    description.add("[%d] not heard by [%d]".formatted(link.from(), link.to()));
+    return breakLinks(link::equals, LinkState.STALLED);
   }
 
-  Healing ring(List<String> words) throws IOException {
-    List<Long> nodes = List.copyOf(group.numbers());
+  Healing ring(List<String> description) throws IOException {
+    List<Long> nodes = List.copyOf(group.nodeIds());
     int size = nodes.size();
-    int torn = random.nextInt(size);
-    words.add("a ring torn after [%d]".formatted(nodes.get(torn)));
-    return breaks(
+    int cutAfter = random.nextInt(size);
+    description.add("a ring torn after [%d]".formatted(nodes.get(cutAfter)));
+    return breakLinks(
         link -> {
           int from = nodes.indexOf(link.from());
           int to = nodes.indexOf(link.to());
           boolean after = to == (from + 1) % size;
           boolean before = from == (to + 1) % size;
-          return !((after && from != torn) || (before && to != torn));
+          return !((after && from != cutAfter) || (before && to != cutAfter));
         },
         LinkState.CUT);
   }
 
-  Healing late(List<String> words) throws IOException {
+  Healing late(List<String> description) throws IOException {
     int millis = random.nextInt(LATE_MILLIS_MIN, LATE_MILLIS_MAX);
-    words.add("links late by %d ms".formatted(millis));
-    return breaks(link -> true, new LinkState.Late(Duration.ofMillis(millis)));
+    description.add("links late by %d ms".formatted(millis));
+    return breakLinks(link -> true, new LinkState.Late(Duration.ofMillis(millis)));
   }
 
-  private Healing breaks(Predicate<Link> which, LinkState state) throws IOException {
+  private Healing breakLinks(Predicate<Link> which, LinkState state) throws IOException {
     List<Link> broken = new ArrayList<>();
-    for (long from : group.numbers()) {
-      for (long to : group.numbers()) {
+    for (long from : group.nodeIds()) {
+      for (long to : group.nodeIds()) {
         if (from != to && which.test(new Link(from, to))) {
           broken.add(new Link(from, to));
         }

@@ -14,42 +14,46 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The clients, and the history of their operations. */
+/**
+ * Runs the clients of a soak test, and records the history of their operations.
+ */
 final class Load {
-  /** An upper bound for one client, which its pauses keep it below. */
+  /**
+   * An upper bound on one client's rate, given its think time. Used to size the history.
+   */
   private static final int OPERATIONS_PER_SECOND_MAX = 250;
 
   private static final int OPERATIONS_MAX = 4_000_000;
 
   private final SoakConfig config;
-  private final ClientEndpoints doors;
+  private final ClientEndpoints endpoints;
   private final Ticker ticker;
-  private final Accounts accounts;
+  private final WriteChecker writeChecker;
   private final Findings findings;
   private final HistoryRecorder recorder;
-  private final CountDownLatch over = new CountDownLatch(1);
+  private final CountDownLatch stopped = new CountDownLatch(1);
   private final AtomicLong values = new AtomicLong();
   private final AtomicLong operations = new AtomicLong();
   private final List<Thread> threads = new ArrayList<>();
 
   /** The start time of the latest operation that has succeeded. */
-  private final AtomicLong doneSince;
+  private final AtomicLong lastSuccessStart;
 
   private final int operationsMax;
 
   /** Creates a load without clients. */
   Load(
       SoakConfig config,
-      ClientEndpoints doors,
+      ClientEndpoints endpoints,
       Ticker ticker,
-      Accounts accounts,
+      WriteChecker writeChecker,
       Findings findings) {
     this.config = config;
-    this.doors = doors;
+    this.endpoints = endpoints;
     this.ticker = ticker;
-    this.accounts = accounts;
+    this.writeChecker = writeChecker;
     this.findings = findings;
-    doneSince = new AtomicLong(ticker.nanos());
+    lastSuccessStart = new AtomicLong(ticker.nanos());
     operationsMax =
         (int)
             Math.min(
@@ -63,8 +67,8 @@ final class Load {
     return config;
   }
 
-  Accounts accounts() {
-    return accounts;
+  WriteChecker writeChecker() {
+    return writeChecker;
   }
 
   Findings findings() {
@@ -82,31 +86,35 @@ final class Load {
     }
   }
 
-  /** Stops the clients and waits for their last answers. */
+  /**
+   * Stops the clients and waits for their operations in flight.
+   */
   void end() throws InterruptedException {
-    over.countDown();
+    stopped.countDown();
     for (Thread each : threads) {
       each.join();
     }
   }
 
-  /** Pauses a client; returns whether the clients must end. */
-  boolean isOverAfter(int millis) throws InterruptedException {
-    return over.await(millis, TimeUnit.MILLISECONDS)
+  /**
+   * Waits for a client's think time, and returns whether the client must stop.
+   */
+  boolean shouldStopAfter(int millis) throws InterruptedException {
+    return stopped.await(millis, TimeUnit.MILLISECONDS)
         || operations.incrementAndGet() >= operationsMax;
   }
 
   NodeConnection connect(SplittableRandom random) throws IOException {
-    List<Long> nodes = List.copyOf(doors.numbers());
+    List<Long> nodes = List.copyOf(endpoints.nodeIds());
     return connect(nodes.get(random.nextInt(nodes.size())));
   }
 
   private NodeConnection connect(long node) throws IOException {
-    Path door = doors.door(node);
-    if (door == null) {
+    Path socketPath = endpoints.socketPath(node);
+    if (socketPath == null) {
       throw new IOException("node %d is down".formatted(node));
     }
-    return new NodeConnection(door, config.clientTimeout());
+    return new NodeConnection(socketPath, config.clientTimeout());
   }
 
   /** An operation that is in progress. */
@@ -124,7 +132,7 @@ final class Load {
 
     void ok(@Nullable Object result) {
       call.ok(result);
-      doneSince.accumulateAndGet(began, (a, b) -> a - b > 0 ? a : b);
+      lastSuccessStart.accumulateAndGet(began, (a, b) -> a - b > 0 ? a : b);
     }
   }
 
@@ -134,27 +142,27 @@ final class Load {
   }
 
   /** Whether an operation has succeeded that began after a time. */
-  boolean hasDoneSince(long nanos) {
-    return doneSince.get() - nanos > 0;
+  boolean hasSucceededSince(long nanos) {
+    return lastSuccessStart.get() - nanos > 0;
   }
 
   /**
    * Reads each key at each node and checks the final versions; returns whether all could be read in
    * time.
    */
-  boolean readAll(Duration patience) throws InterruptedException {
+  boolean readAll(Duration timeout) throws InterruptedException {
     long began = ticker.nanos();
-    for (long node : doors.numbers()) {
+    for (long node : endpoints.nodeIds()) {
       for (int key = 0; key < config.keys(); key++) {
         String[] words = read(node, key);
         while (!words[0].equals("done")) {
-          if (ticker.nanos() - began > patience.toNanos()) {
+          if (ticker.nanos() - began > timeout.toNanos()) {
             return false;
           }
           var unused = new CountDownLatch(1).await(20, TimeUnit.MILLISECONDS);
           words = read(node, key);
         }
-        accounts.settle(key, Long.parseLong(words[1]));
+        writeChecker.checkFinalVersion(key, Long.parseLong(words[1]));
       }
     }
     return true;

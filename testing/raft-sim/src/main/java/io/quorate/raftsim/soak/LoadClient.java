@@ -9,61 +9,62 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client: writes, compares and reads registers at one node, and after a while at another one.
+ * A client that performs writes, compare-and-set operations and reads on registers, and reconnects to a random node every few operations.
  */
 final class LoadClient implements Runnable {
-  private static final int STAYS_MAX = 30;
+  private static final int OPERATIONS_PER_CONNECTION_MAX = 30;
   private static final int PAUSE_MILLIS_MAX = 10;
-  private static final int DISAPPOINTED_MILLIS = 50;
+  private static final int FAILURE_BACKOFF_MILLIS = 50;
 
   private final Load load;
   private final SplittableRandom random;
 
-  /** The value that this client knows of each key, as the expected value of its next comparison. */
+  /**
+   * The last observed value of each key, which is the expected value of the next compare-and-set.
+   */
   private final Map<Integer, Long> known = new HashMap<>();
 
   /**
-   * The client's name in the history; a new one after each operation with an unknown outcome, which
-   * counts as still running.
+   * The client's id in the history. An operation with an unknown outcome counts as running forever, so the client takes a new id after each.
    */
-  private long name;
+  private long clientId;
 
   private @Nullable NodeConnection connection;
-  private int staysFor;
+  private int operationsUntilReconnect;
 
-  LoadClient(Load load, long name, SplittableRandom random) {
+  LoadClient(Load load, long clientId, SplittableRandom random) {
     this.load = load;
-    this.name = name;
+    this.clientId = clientId;
     this.random = random;
   }
 
   @Override
   public void run() {
     try {
-      boolean content = true;
-      while (!load.isOverAfter(
-          content ? random.nextInt(PAUSE_MILLIS_MAX + 1) : DISAPPOINTED_MILLIS)) {
-        content = step();
+      boolean succeeded = true;
+      while (!load.shouldStopAfter(
+          succeeded ? random.nextInt(PAUSE_MILLIS_MAX + 1) : FAILURE_BACKOFF_MILLIS)) {
+        succeeded = step();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      load.findings().add("client %d got an invalid answer: %s".formatted(name, e));
+      load.findings().add("client %d got an invalid answer: %s".formatted(clientId, e));
     } finally {
-      leave();
+      disconnect();
     }
   }
 
   /** Runs one operation; returns whether it succeeded. */
   private boolean step() {
-    if (connection == null || staysFor-- == 0) {
-      leave();
+    if (connection == null || operationsUntilReconnect-- == 0) {
+      disconnect();
       try {
         connection = load.connect(random);
       } catch (IOException e) {
         return false; // No request was sent.
       }
-      staysFor = random.nextInt(STAYS_MAX);
+      operationsUntilReconnect = random.nextInt(OPERATIONS_PER_CONNECTION_MAX);
     }
     int key = random.nextInt(load.config().keys());
     int dice = random.nextInt(100);
@@ -73,7 +74,7 @@ final class LoadClient implements Runnable {
     return write(connection, key, dice < 75);
   }
 
-  private void leave() {
+  private void disconnect() {
     NodeConnection left = connection;
     connection = null;
     if (left != null) {
@@ -81,24 +82,26 @@ final class LoadClient implements Runnable {
     }
   }
 
-  /** Reads a key, and records the answer. */
+  /**
+   * Reads a key and records the response.
+   */
   boolean read(NodeConnection at, int key) {
-    Load.Timed timed = load.invoke(name, key, Register.GET, null, null);
+    Load.Timed timed = load.invoke(clientId, key, Register.GET, null, null);
     String[] words = ask(at, "get " + key);
     if (words[0].equals("done")) {
       Long value = number(words[2]);
       timed.ok(value);
-      learn(key, Long.parseLong(words[1]), value);
+      observe(key, Long.parseLong(words[1]), value);
       return true;
     }
-    notDone(timed.call(), words);
+    recordFailure(timed.call(), words);
     return false;
   }
 
   private boolean write(NodeConnection at, int key, boolean put) {
     long value = load.nextValue();
     Long expected = put ? null : known.get(key);
-    Load.Timed timed = load.invoke(name, key, put ? Register.PUT : Register.CAS, value, expected);
+    Load.Timed timed = load.invoke(clientId, key, put ? Register.PUT : Register.CAS, value, expected);
     String[] words =
         ask(
             at,
@@ -110,15 +113,15 @@ final class LoadClient implements Runnable {
       timed.ok(put ? null : written);
       long version = Long.parseLong(words[1]);
       if (written) {
-        load.accounts().wrote(key, version, value);
+        load.writeChecker().wrote(key, version, value);
       }
-      learn(key, version, number(words[2]));
+      observe(key, version, number(words[2]));
       return true;
     }
-    if (notDone(timed.call(), words)) {
-      load.accounts().refused(key, value);
+    if (recordFailure(timed.call(), words)) {
+      load.writeChecker().refused(key, value);
     } else {
-      load.accounts().unknown(key);
+      load.writeChecker().unknown(key);
     }
     return false;
   }
@@ -127,27 +130,27 @@ final class LoadClient implements Runnable {
     try {
       return at.ask(line);
     } catch (IOException e) {
-      leave();
+      disconnect();
       return new String[] {"unknown"};
     }
   }
 
   /** Records a failed operation; returns whether it was certainly not applied. */
-  private boolean notDone(HistoryRecorder.Call call, String[] words) {
+  private boolean recordFailure(HistoryRecorder.Call call, String[] words) {
     if (words[0].equals("refused")) {
       call.failed();
       return true;
     }
     call.unknown();
-    name += load.config().clients();
-    staysFor = 0;
+    clientId += load.config().clients();
+    operationsUntilReconnect = 0;
     return false;
   }
 
-  private void learn(int key, long version, @Nullable Long value) {
+  private void observe(int key, long version, @Nullable Long value) {
     if (value != null) {
       known.put(key, value);
-      load.accounts().saw(key, version, value);
+      load.writeChecker().saw(key, version, value);
     }
   }
 

@@ -33,7 +33,7 @@ final class LogDamage {
   private static final String STATE = "hard-state-00000-";
 
   private static final int STATE_BYTES = 52;
-  private static final int PROVEN_AT = 40;
+  private static final int DURABLE_POSITION_OFFSET = 40;
 
   /** The description if the log had no durable data to corrupt. */
   static final String NOTHING = "its log had nothing to lose";
@@ -49,9 +49,9 @@ final class LogDamage {
 
   /** Removes the end of the log: overwrites it with zeros. */
   String loseEnd() throws IOException {
-    long proven = Math.min(provenByState(), recovery().nextPosition());
+    long durablePosition = Math.min(durablePositionInSlots(), recovery().nextPosition());
     NavigableMap<Long, Path> segments = segments();
-    long from = somewhereBefore(proven);
+    long from = randomPositionBefore(durablePosition);
     if (from < 0) {
       return NOTHING;
     }
@@ -68,8 +68,8 @@ final class LogDamage {
 
   /** Flips one bit of a record; not of its padding, which has no checksum and no meaning. */
   String flipBit() throws IOException {
-    long proven = recovery().provenPosition();
-    for (long at = somewhereBefore(proven); at >= 0; at = somewhereBefore(proven)) {
+    long durablePosition = recovery().provenPosition();
+    for (long at = randomPositionBefore(durablePosition); at >= 0; at = randomPositionBefore(durablePosition)) {
       int bit = random.nextInt(Byte.SIZE);
       flip(at, bit);
       if (!recovery().lost().isEmpty()) {
@@ -94,7 +94,7 @@ final class LogDamage {
   }
 
   /** A random position near the end; -1 if there is none. */
-  private long somewhereBefore(long end) {
+  private long randomPositionBefore(long end) {
     long start = Math.max(recovery().firstPosition(), end - REACH_BYTES);
     return start < end ? random.nextLong(start, end) : -1;
   }
@@ -126,15 +126,15 @@ final class LogDamage {
   }
 
   /** The position up to which the log was durable, according to both state files. */
-  private long provenByState() throws IOException {
-    long proven = Long.MAX_VALUE;
+  private long durablePositionInSlots() throws IOException {
+    long durablePosition = Long.MAX_VALUE;
     for (String which : new String[] {"a", "b"}) {
       byte[] bytes = Files.readAllBytes(log.resolve(STATE + which));
       if (bytes.length < STATE_BYTES) {
         return 0;
       }
-      proven = Math.min(proven, ByteBuffer.wrap(bytes).getLong(PROVEN_AT));
+      durablePosition = Math.min(durablePosition, ByteBuffer.wrap(bytes).getLong(DURABLE_POSITION_OFFSET));
     }
-    return proven;
+    return durablePosition;
   }
 }

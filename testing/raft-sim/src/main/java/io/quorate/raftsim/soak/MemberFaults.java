@@ -13,123 +13,123 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Membership changes: nodes join, and leave for good. A change is requested at once, and repeated
- * until it is committed, during other faults too.
+ * Adds nodes to the group and removes them permanently. A change is requested immediately, even while other faults are active, and is retried until it is committed.
  */
 final class MemberFaults {
   /** How many nodes there may be beyond the initial number. */
-  private static final int MORE_MAX = 2;
+  private static final int EXTRA_NODES_MAX = 2;
 
-  private static final int AGAIN_MILLIS = 50;
+  private static final int RETRY_MILLIS = 50;
 
   private final SoakGroup group;
   private final Members members;
-  private final Watch watch;
+  private final ClusterMonitor monitor;
   private final Targets targets;
   private final Findings findings;
   private final Random random;
-  private final int least;
-  private final Duration patience;
+  private final int nodesMin;
+  private final Duration timeout;
 
   /** Never counted down; used to wait with a time-out. */
   private final CountDownLatch never = new CountDownLatch(1);
 
   /**
-   * Prepares membership changes.
-   *
-   * @param least the fewest nodes that may remain
-   * @param patience how long a change may take after all faults have ended
+   * Creates the injector of membership changes.
+   * @param nodesMin the minimum number of nodes
+   * @param timeout how long a change may take after all faults have ended
    */
   MemberFaults(
       SoakGroup group,
       Members members,
-      Watch watch,
+      ClusterMonitor monitor,
       Targets targets,
       Findings findings,
       Random random,
-      int least,
-      Duration patience) {
+      int nodesMin,
+      Duration timeout) {
     this.group = group;
     this.members = members;
-    this.watch = watch;
+    this.monitor = monitor;
     this.targets = targets;
     this.findings = findings;
     this.random = random;
-    this.least = least;
-    this.patience = patience;
+    this.nodesMin = nodesMin;
+    this.timeout = timeout;
   }
 
-  Healing join(List<String> words) throws IOException {
-    return change(true, targets.settled().size() >= least + MORE_MAX, words);
+  Healing join(List<String> description) throws IOException {
+    return change(true, targets.stableMembers().size() >= nodesMin + EXTRA_NODES_MAX, description);
   }
 
-  Healing remove(List<String> words) throws IOException {
-    return change(targets.settled().size() <= least, true, words);
+  Healing remove(List<String> description) throws IOException {
+    return change(targets.stableMembers().size() <= nodesMin, true, description);
   }
 
   /** If one node joins and another leaves, the latter is removed once the new one is a voter. */
-  private Healing change(boolean joins, boolean removes, List<String> words) throws IOException {
-    int before = words.size();
+  private Healing change(boolean joins, boolean removes, List<String> description) throws IOException {
+    int before = description.size();
     List<BooleanSupplier> steps = new ArrayList<>();
     List<Long> leaves = removes ? List.of(leaving()) : List.of();
     if (joins) {
-      long node = group.startStranger();
-      watch.follow(node);
+      long node = group.startNonMember();
+      monitor.follow(node);
       targets.join(node);
-      words.add("[%d] joins".formatted(node));
-      steps.add(() -> members.hasAgreed("join " + node));
+      description.add("[%d] joins".formatted(node));
+      steps.add(() -> members.tryChange("join " + node));
       steps.add(() -> members.isVoter(node));
     }
     for (long node : leaves) {
       targets.leave(node);
-      words.add("[%d] leaves for good".formatted(node));
-      steps.add(() -> members.hasAgreed("remove " + node));
+      description.add("[%d] leaves for good".formatted(node));
+      steps.add(() -> members.tryChange("remove " + node));
     }
-    String what = String.join(" and ", words.subList(before, words.size()));
-    CompletableFuture<Void> over = new CompletableFuture<>();
-    Thread asks = Thread.ofVirtual().start(() -> ask(steps, over));
+    String what = String.join(" and ", description.subList(before, description.size()));
+    CompletableFuture<Void> completed = new CompletableFuture<>();
+    Thread requester = Thread.ofVirtual().start(() -> retrySteps(steps, completed));
     return new Healing(
         () -> {},
         () -> {
-          if (isOver(over, what)) {
+          if (awaitCompletion(completed, what)) {
             for (long node : leaves) {
-              group.forget(node);
+              group.decommission(node);
             }
           }
-          asks.interrupt();
+          requester.interrupt();
         });
   }
 
-  /** The member to remove; now and then the leader. */
+  /**
+   * Selects the member to remove, with a bias towards the leader.
+   */
   private long leaving() {
-    List<Long> nodes = targets.settled();
-    long leader = watch.leader();
+    List<Long> nodes = targets.stableMembers();
+    long leader = monitor.leader();
     return nodes.contains(leader) && random.nextInt(3) == 0
         ? leader
         : nodes.get(random.nextInt(nodes.size()));
   }
 
-  private void ask(List<BooleanSupplier> steps, CompletableFuture<Void> over) {
+  private void retrySteps(List<BooleanSupplier> steps, CompletableFuture<Void> completed) {
     try {
       for (BooleanSupplier step : steps) {
         while (!step.getAsBoolean()) {
-          var unused = never.await(AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+          var unused = never.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
       }
-      over.complete(null);
+      completed.complete(null);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      over.completeExceptionally(e);
+      completed.completeExceptionally(e);
     }
   }
 
-  private boolean isOver(CompletableFuture<Void> change, String what) throws InterruptedException {
+  private boolean awaitCompletion(CompletableFuture<Void> change, String what) throws InterruptedException {
     try {
-      change.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+      change.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
       return true;
     } catch (TimeoutException | ExecutionException e) {
-      findings.add("%s: not done %s after all was healed: %s".formatted(what, patience, e));
+      findings.add("%s: not done %s after all was healed: %s".formatted(what, timeout, e));
       return false;
     }
   }

@@ -10,26 +10,26 @@ import java.util.stream.Collectors;
 
 /** Queries and changes the membership of the group. Thread-safe. */
 final class Members {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
-  private static final String[] NO_ANSWER = {"unknown"};
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final String[] NO_RESPONSE = {"unknown"};
 
-  private final ClientEndpoints doors;
-  private final Watch watch;
+  private final ClientEndpoints endpoints;
+  private final ClusterMonitor monitor;
 
-  Members(ClientEndpoints doors, Watch watch) {
-    this.doors = doors;
-    this.watch = watch;
+  Members(ClientEndpoints endpoints, ClusterMonitor monitor) {
+    this.endpoints = endpoints;
+    this.monitor = monitor;
   }
 
   private String[] ask(long node, String line) {
-    Path door = doors.door(node);
-    if (door == null) {
-      return NO_ANSWER;
+    Path socketPath = endpoints.socketPath(node);
+    if (socketPath == null) {
+      return NO_RESPONSE;
     }
-    try (NodeConnection connection = new NodeConnection(door, PATIENCE)) {
+    try (NodeConnection connection = new NodeConnection(socketPath, TIMEOUT)) {
       return connection.ask(line);
     } catch (IOException e) {
-      return NO_ANSWER;
+      return NO_RESPONSE;
     }
   }
 
@@ -39,14 +39,14 @@ final class Members {
    * @param change {@code join NODE} or {@code remove NODE}
    * @return whether the change is committed: now, or by an earlier request whose answer was lost
    */
-  boolean hasAgreed(String change) {
-    String[] words = ask(watch.leader(), change);
+  boolean tryChange(String change) {
+    String[] words = ask(monitor.leader(), change);
     return words[0].equals("done") || (words[0].equals("refused") && words[1].equals("BAD_CHANGE"));
   }
 
   /** Whether a node is a voter according to the leader, and the group is not in joint consensus. */
   boolean isVoter(long node) {
-    String[] words = ask(watch.leader(), "members");
+    String[] words = ask(monitor.leader(), "members");
     return words[0].equals("members")
         && words[1].equals("LEADER")
         && words[3].equals("false")
@@ -54,14 +54,14 @@ final class Members {
   }
 
   /** Whether a node reports that its log is complete. */
-  boolean isWhole(long node) {
+  boolean hasCompleteLog(long node) {
     String[] words = ask(node, "members");
     return words[0].equals("members") && words[2].equals("false");
   }
 
   /** Adds a finding for each node whose membership differs from the set of running nodes. */
   void requireAgreement(Findings findings) {
-    Collection<Long> nodes = doors.numbers();
+    Collection<Long> nodes = endpoints.nodeIds();
     String all = nodes.stream().map(node -> "" + node).collect(Collectors.joining(","));
     for (long node : nodes) {
       String[] words = ask(node, "members");

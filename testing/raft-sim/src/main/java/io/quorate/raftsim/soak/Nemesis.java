@@ -27,8 +27,8 @@ final class Nemesis {
    */
   private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
 
-  private static final int LOOK_MILLIS = 5;
-  private static final int ORDINARY_EVERY = 4;
+  private static final int POLL_MILLIS = 5;
+  private static final int OPERATIONAL_FAULT_EVERY = 4;
   private static final int CHUNK_PAUSE_MILLIS = 1_000;
 
   /**
@@ -41,7 +41,7 @@ final class Nemesis {
   private final Load load;
   private final Ticker ticker;
   private final Findings findings;
-  private final Consumer<String> says;
+  private final Consumer<String> output;
   private final Random random;
   private final Members members;
   private final Targets targets;
@@ -51,31 +51,31 @@ final class Nemesis {
   private final long began;
   private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
   private int doubts;
-  private int struck;
+  private int injected;
 
   /** Never counted down; used to wait with a time-out. */
   private final CountDownLatch never = new CountDownLatch(1);
 
   Nemesis(
       SoakGroup group,
-      Watch watch,
+      ClusterMonitor monitor,
       Load load,
       Ticker ticker,
       Findings findings,
-      Consumer<String> says) {
+      Consumer<String> output) {
     this.group = group;
     this.load = load;
     this.ticker = ticker;
     this.findings = findings;
-    this.says = says;
+    this.output = output;
     random = new Random(load.config().seed());
-    members = new Members(group, watch);
-    targets = new Targets(group, watch, random);
+    members = new Members(group, monitor);
+    targets = new Targets(group, monitor, random);
     processes = new ProcessFaults(group, targets, random);
     links = new LinkFaults(group, random);
     memberships =
         new MemberFaults(
-            group, members, watch, targets, findings, random, load.config().nodes(), RECOVERY_MAX);
+            group, members, monitor, targets, findings, random, load.config().nodes(), RECOVERY_MAX);
     began = ticker.nanos();
   }
 
@@ -100,15 +100,15 @@ final class Nemesis {
     while (recovered && plan.hasNext() && ticker.nanos() - began < lastsNanos) {
       Fault fault = plan.next();
       List<Healing> healings = new ArrayList<>();
-      List<String> words = new ArrayList<>();
+      List<String> description = new ArrayList<>();
       for (Kind kind : fault.kinds()) {
-        healings.add(strike(kind, fault.lasts(), words));
+        healings.add(inject(kind, fault.lasts(), description));
         if (kind != Kind.CALM) {
           counts.merge(kind, 1, Integer::sum);
         }
       }
-      tell("%s for %d ms".formatted(String.join(" and ", words), fault.lasts().toMillis()));
-      rest(fault.lasts().toMillis());
+      report("%s for %d ms".formatted(String.join(" and ", description), fault.lasts().toMillis()));
+      waitMillis(fault.lasts().toMillis());
       for (Healing each : healings) {
         each.heal().run();
       }
@@ -116,86 +116,88 @@ final class Nemesis {
       for (Healing each : healings) {
         each.settle().run();
       }
-      if (fault.kinds().stream().anyMatch(Kind::isOfMembers)) {
-        tell("  members are " + group.numbers());
+      if (fault.kinds().stream().anyMatch(Kind::changesMembership)) {
+        report("  members are " + group.nodeIds());
       }
       targets.clear();
-      rest(random.nextInt(CALM_MILLIS_MAX));
-      if (recovered && plan instanceof FaultPlan && ++struck % ORDINARY_EVERY == 0) {
-        recovered = ordinaryFault(struck / ORDINARY_EVERY);
+      waitMillis(random.nextInt(CALM_MILLIS_MAX));
+      if (recovered && plan instanceof FaultPlan && ++injected % OPERATIONAL_FAULT_EVERY == 0) {
+        recovered = operationalFault(injected / OPERATIONAL_FAULT_EVERY);
       }
     }
   }
 
   /**
-   * The faults of ordinary operation, in turn. They strike alone, because the group must go on
-   * during them.
+   * Injects the next of three operational faults: a full disk on the leader, slow snapshot transfers, or a busy second group that is then dropped. They are not combined with other faults, because the group must make progress while they are active. Returns whether it did.
    */
-  private boolean ordinaryFault(int turn) throws IOException, InterruptedException {
+  private boolean operationalFault(int turn) throws IOException, InterruptedException {
     switch (turn % 3) {
       case 1 -> {
         List<Long> leader = targets.leader();
-        tell("full disk of " + leader);
+        report("full disk of " + leader);
         command(leader, "full true");
-        command(leader, "neighbour"); // Uses up what the log has preallocated.
+        // The second group's writes use up the space that the log has preallocated.
+        command(leader, "neighbour");
       }
       case 2 -> {
         List<Long> behind = targets.some(1);
-        tell("slow snapshots for " + behind);
-        command(group.numbers(), "snapshots " + CHUNK_PAUSE_MILLIS);
+        report("slow snapshots for " + behind);
+        command(group.nodeIds(), "snapshots " + CHUNK_PAUSE_MILLIS);
         group.kill(behind);
-        rest(CALM_MILLIS_MAX);
+        waitMillis(CALM_MILLIS_MAX);
         group.start(behind);
       }
       default -> {
-        tell("dropped groups on " + group.numbers());
-        command(group.numbers(), "neighbour");
+        report("dropped groups on " + group.nodeIds());
+        command(group.nodeIds(), "neighbour");
       }
     }
-    rest(2 * CALM_MILLIS_MAX);
-    boolean goesOn = awaitProgress("  not healed; something new done after %d ms");
-    command(group.numbers(), "full false");
-    command(group.numbers(), "snapshots 0");
+    waitMillis(2 * CALM_MILLIS_MAX);
+    boolean madeProgress = awaitProgress("  not healed; something new done after %d ms");
+    command(group.nodeIds(), "full false");
+    command(group.nodeIds(), "snapshots 0");
     targets.clear();
-    return goesOn;
+    return madeProgress;
   }
 
   private void command(Collection<Long> nodes, String line) {
-    nodes.forEach(node -> group.node(node).tell(line));
+    nodes.forEach(node -> group.node(node).sendCommand(line));
   }
 
-  private void rest(long millis) throws InterruptedException {
+  private void waitMillis(long millis) throws InterruptedException {
     var unused = never.await(millis, TimeUnit.MILLISECONDS);
   }
 
-  private boolean awaitProgress(String words) throws InterruptedException {
+  private boolean awaitProgress(String description) throws InterruptedException {
     long since = ticker.nanos();
-    while (!load.hasDoneSince(since)) {
+    while (!load.hasSucceededSince(since)) {
       if (ticker.nanos() - since > RECOVERY_MAX.toNanos()) {
         findings.add("nothing was done for %s with all healed".formatted(RECOVERY_MAX));
         return false;
       }
-      rest(LOOK_MILLIS);
+      waitMillis(POLL_MILLIS);
     }
-    tell(words.formatted(millisSince(since)));
+    report(description.formatted(millisSince(since)));
     return true;
   }
 
-  /** Waits until a corrupted node has a complete log again, so that there is only one at a time. */
-  private void awaitWhole(long node, boolean startedInDoubt) throws InterruptedException {
+  /**
+   * Waits until a corrupted log has been repaired, so that at most one node is corrupt at a time.
+   */
+  private void awaitRepair(long node, boolean startedInDoubt) throws InterruptedException {
     if (startedInDoubt) {
       doubts++;
     }
     long since = ticker.nanos();
-    while (!targets.isLeaving(node) && !members.isWhole(node)) {
+    while (!targets.isLeaving(node) && !members.hasCompleteLog(node)) {
       if (ticker.nanos() - since > RECOVERY_MAX.toNanos()) {
         findings.add("node %d was not filled up in %s".formatted(node, RECOVERY_MAX));
         return;
       }
-      rest(LOOK_MILLIS);
+      waitMillis(POLL_MILLIS);
     }
     if (startedInDoubt) {
-      tell("  [%d] was in doubt, and is whole %d ms later".formatted(node, millisSince(since)));
+      report("  [%d] was in doubt, and is whole %d ms later".formatted(node, millisSince(since)));
     }
   }
 
@@ -203,42 +205,42 @@ final class Nemesis {
     return TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - nanos);
   }
 
-  private void tell(String what) {
-    says.accept("%8.3f s  %s".formatted(millisSince(began) / 1e3, what));
+  private void report(String what) {
+    output.accept("%8.3f s  %s".formatted(millisSince(began) / 1e3, what));
   }
 
-  private Healing strike(Kind kind, Duration lasts, List<String> words) throws IOException {
+  private Healing inject(Kind kind, Duration lasts, List<String> description) throws IOException {
     return switch (kind) {
       case CALM -> {
-        words.add("calm");
+        description.add("calm");
         yield Healing.of(() -> {});
       }
-      case KILL_ONE -> processes.kill(targets.some(1), words);
-      case KILL_LEADER -> processes.kill(targets.leader(), words);
-      case KILL_TWO -> processes.kill(targets.some(2), words);
-      case KILL_ALL -> processes.kill(targets.some(group.numbers().size()), words);
-      case PAUSE_ONE -> processes.pause(targets.some(1), lasts, words);
-      case PAUSE_LEADER -> processes.pause(targets.leader(), lasts, words);
-      case ISOLATE_LEADER -> around("cut off", LinkState.CUT, true, true, words);
-      case STALL_LEADER -> around("stalled", LinkState.STALLED, true, true, words);
-      case MUTE_LEADER -> around("mute", LinkState.CUT, true, false, words);
-      case DEAFEN_LEADER -> around("deaf", LinkState.STALLED, false, true, words);
-      case ONE_WAY -> links.oneWay(words);
-      case RING -> links.ring(words);
-      case LATE -> links.late(words);
-      case SLOW_DISK -> processes.slow(targets.some(1), words);
-      case SLOW_LEADER_DISK -> processes.slow(targets.leader(), words);
-      case LOSE_END -> processes.damage(LogDamage::loseEnd, this::awaitWhole, words);
-      case FLIP_BIT -> processes.damage(LogDamage::flipBit, this::awaitWhole, words);
-      case JOIN -> memberships.join(words);
-      case REMOVE -> memberships.remove(words);
+      case KILL_ONE -> processes.kill(targets.some(1), description);
+      case KILL_LEADER -> processes.kill(targets.leader(), description);
+      case KILL_TWO -> processes.kill(targets.some(2), description);
+      case KILL_ALL -> processes.kill(targets.some(group.nodeIds().size()), description);
+      case PAUSE_ONE -> processes.pause(targets.some(1), lasts, description);
+      case PAUSE_LEADER -> processes.pause(targets.leader(), lasts, description);
+      case ISOLATE_LEADER -> around("cut off", LinkState.CUT, true, true, description);
+      case STALL_LEADER -> around("stalled", LinkState.STALLED, true, true, description);
+      case MUTE_LEADER -> around("mute", LinkState.CUT, true, false, description);
+      case DEAFEN_LEADER -> around("deaf", LinkState.STALLED, false, true, description);
+      case ONE_WAY -> links.oneWay(description);
+      case RING -> links.ring(description);
+      case LATE -> links.late(description);
+      case SLOW_DISK -> processes.slow(targets.some(1), description);
+      case SLOW_LEADER_DISK -> processes.slow(targets.leader(), description);
+      case LOSE_END -> processes.damage(LogDamage::loseEnd, this::awaitRepair, description);
+      case FLIP_BIT -> processes.damage(LogDamage::flipBit, this::awaitRepair, description);
+      case JOIN -> memberships.join(description);
+      case REMOVE -> memberships.remove(description);
     };
   }
 
-  private Healing around(String name, LinkState state, boolean out, boolean in, List<String> words)
+  private Healing around(String name, LinkState state, boolean out, boolean in, List<String> description)
       throws IOException {
     List<Long> leader = targets.leader();
-    words.add(name + " " + leader);
+    description.add(name + " " + leader);
     return links.around(leader, state, out, in);
   }
 }

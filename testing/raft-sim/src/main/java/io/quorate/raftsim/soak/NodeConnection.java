@@ -24,24 +24,27 @@ import org.jspecify.annotations.Nullable;
  * do not affect clients. Not thread-safe; must be closed after a time-out.
  */
 final class NodeConnection implements AutoCloseable {
-  /** Marks the end of the connection; no answer is empty. */
+  /**
+   * Marks the end of the connection. A real response is never empty.
+   */
   private static final String END = "";
 
   private final SocketChannel channel;
   private final Duration timeout;
 
-  /** Holds one answer and the end mark. */
-  private final BlockingQueue<String> answers = new ArrayBlockingQueue<>(2);
+  /**
+   * Holds one response and the end marker.
+   */
+  private final BlockingQueue<String> responses = new ArrayBlockingQueue<>(2);
 
   /**
-   * Connects.
-   *
-   * @param timeout how long to wait for an answer
-   * @throws IOException if the node does not listen there
+   * Connects to a node's socket file.
+   * @param timeout how long to wait for each response
+   * @throws IOException if the node is not listening there
    */
-  NodeConnection(Path door, Duration timeout) throws IOException {
+  NodeConnection(Path socketPath, Duration timeout) throws IOException {
     this.timeout = timeout;
-    channel = SocketChannel.open(UnixDomainSocketAddress.of(door));
+    channel = SocketChannel.open(UnixDomainSocketAddress.of(socketPath));
     Thread.ofVirtual().start(this::listen);
   }
 
@@ -50,41 +53,40 @@ final class NodeConnection implements AutoCloseable {
     try (BufferedReader in =
         new BufferedReader(new InputStreamReader(Channels.newInputStream(channel), US_ASCII))) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
-        if (!answers.offer(line)) {
-          return; // An answer without a request.
+        if (!responses.offer(line)) {
+          return; // The node sent a response without a request.
         }
       }
     } catch (IOException e) {
       // Closed by either end.
     } finally {
-      var unused = answers.offer(END);
+      var unused = responses.offer(END);
     }
   }
 
   /**
-   * Sends a request, and waits for the answer.
-   *
-   * @return the words of the answer
-   * @throws IOException if no answer came in time; the request may have been carried out
+   * Sends a request and waits for the response.
+   * @return the response, split at spaces
+   * @throws IOException if no response arrives in time; the request may have been executed
    */
   String[] ask(String line) throws IOException {
-    ByteBuffer question = ByteBuffer.wrap((line + "\n").getBytes(US_ASCII));
-    while (question.hasRemaining()) {
-      channel.write(question);
+    ByteBuffer request = ByteBuffer.wrap((line + "\n").getBytes(US_ASCII));
+    while (request.hasRemaining()) {
+      channel.write(request);
     }
-    String answer = answer();
-    if (answer == null) {
+    String response = response();
+    if (response == null) {
       throw new SocketTimeoutException("no answer in %s to: %s".formatted(timeout, line));
     }
-    if (answer.equals(END)) {
+    if (response.equals(END)) {
       throw new EOFException("no answer to: " + line);
     }
-    return answer.split(" ");
+    return response.split(" ");
   }
 
-  private @Nullable String answer() throws IOException {
+  private @Nullable String response() throws IOException {
     try {
-      return answers.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      return responses.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");
@@ -96,7 +98,7 @@ final class NodeConnection implements AutoCloseable {
     try {
       channel.close();
     } catch (IOException e) {
-      // Closed anyway.
+      // The connection is being discarded, so a failure to close it is harmless.
     }
   }
 }

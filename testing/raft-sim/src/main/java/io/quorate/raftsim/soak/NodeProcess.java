@@ -48,35 +48,35 @@ final class NodeProcess {
 
   private final long node;
   private final Path directory;
-  private final Path doors;
+  private final Path socketDirectory;
   private final String voters;
   private final Links links;
   private final Findings findings;
   private volatile @Nullable Child child;
-  private volatile @Nullable Path door;
+  private volatile @Nullable Path socketPath;
   private int starts;
 
   /**
    * Creates a node, which is not running.
    *
    * @param directory contains {@code node-N} and {@code node-N.log}
-   * @param doors the directory for its client sockets
+   * @param socketDirectory the directory for its client sockets
    * @param voters the initial voters, in the format of {@link SoakNode}
    * @param links the network between the nodes, to which this one was added
    */
   NodeProcess(
-      long node, Path directory, Path doors, String voters, Links links, Findings findings) {
+      long node, Path directory, Path socketDirectory, String voters, Links links, Findings findings) {
     this.node = node;
     this.directory = directory;
-    this.doors = doors;
+    this.socketDirectory = socketDirectory;
     this.voters = voters;
     this.links = links;
     this.findings = findings;
   }
 
   /** The socket file for clients; null while the node is down. */
-  @Nullable Path door() {
-    return door;
+  @Nullable Path socketPath() {
+    return socketPath;
   }
 
   /** The node's data directory. */
@@ -90,7 +90,7 @@ final class NodeProcess {
    * @throws IOException if it does not start
    */
   Started start() throws IOException {
-    Path opened = doors.resolve(node + "-" + starts++);
+    Path opened = socketDirectory.resolve(node + "-" + starts++);
     List<String> command = new ArrayList<>(links.at(node));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(FLAGS);
@@ -108,11 +108,11 @@ final class NodeProcess {
                 ProcessBuilder.Redirect.appendTo(
                     directory.resolve("node-" + node + ".log").toFile()))
             .start();
-    Child born = new Child(process, new AtomicBoolean());
-    child = born;
-    var unused = process.onExit().thenAccept(ended -> ended(born));
+    Child spawned = new Child(process, new AtomicBoolean());
+    child = spawned;
+    var unused = process.onExit().thenAccept(ended -> ended(spawned));
     Started started = ready(process);
-    door = opened;
+    socketPath = opened;
     return started;
   }
 
@@ -149,8 +149,8 @@ final class NodeProcess {
 
   /** Kills the process, and waits until it has ended. */
   void kill() {
-    Path closed = door;
-    door = null;
+    Path closed = socketPath;
+    socketPath = null;
     Child killed = child;
     child = null;
     if (killed != null) {
@@ -183,23 +183,25 @@ final class NodeProcess {
 
   /** Delays each fsync of its log from now on. */
   void slow(Duration by) {
-    tell("slow " + by.toMillis());
+    sendCommand("slow " + by.toMillis());
   }
 
   /**
    * Sends it the addresses of the other nodes, if it is running; otherwise it gets them when it
    * starts.
    */
-  void meet() {
-    tell("peers " + SoakNode.words(links.peers(node)));
+  void updatePeers() {
+    sendCommand("peers " + SoakNode.words(links.peers(node)));
   }
 
-  /** Gives it a command of {@link SoakNode}. */
-  void tell(String line) {
-    Child told = child;
-    if (told != null) {
+  /**
+   * Sends a {@link SoakNode} command to the process's standard input, if it is running.
+   */
+  void sendCommand(String line) {
+    Child current = child;
+    if (current != null) {
       try {
-        var out = told.process.getOutputStream();
+        var out = current.process.getOutputStream();
         out.write((line + "\n").getBytes(US_ASCII));
         out.flush();
       } catch (IOException e) {

@@ -21,16 +21,16 @@ final class ProcessFaults {
     this.random = random;
   }
 
-  Healing kill(List<Long> which, List<String> words) {
-    words.add("killed " + which);
-    targets.strike(which);
+  Healing kill(List<Long> which, List<String> description) {
+    description.add("killed " + which);
+    targets.markAffected(which);
     group.kill(which);
     return Healing.of(() -> group.start(which));
   }
 
-  Healing pause(List<Long> which, Duration lasts, List<String> words) throws IOException {
-    words.add("paused " + which);
-    targets.strike(which);
+  Healing pause(List<Long> which, Duration lasts, List<String> description) throws IOException {
+    description.add("paused " + which);
+    targets.markAffected(which);
     List<Process> pauses = new ArrayList<>();
     for (long node : which) {
       pauses.add(group.node(node).pause(lasts));
@@ -43,9 +43,9 @@ final class ProcessFaults {
         });
   }
 
-  Healing slow(List<Long> which, List<String> words) {
+  Healing slow(List<Long> which, List<String> description) {
     int millis = random.nextInt(SLOW_MILLIS_MIN, SLOW_MILLIS_MAX);
-    words.add("disk of %s slow by %d ms".formatted(which, millis));
+    description.add("disk of %s slow by %d ms".formatted(which, millis));
     which.forEach(node -> group.node(node).slow(Duration.ofMillis(millis)));
     return Healing.of(() -> which.forEach(node -> group.node(node).slow(Duration.ZERO)));
   }
@@ -53,30 +53,30 @@ final class ProcessFaults {
   /**
    * Kills a node and corrupts its log.
    *
-   * @param whole waits, after the restart, until the node's log is complete again
+   * @param repair waits, after the restart, until the node's log is complete again
    */
-  Healing damage(Damaging how, WholeAgain whole, List<String> words) throws IOException {
+  Healing damage(Corruption how, RepairWaiter repair, List<String> description) throws IOException {
     List<Long> which = targets.some(1);
-    Healing killed = kill(which, words);
+    Healing killed = kill(which, description);
     for (long node : which) {
-      words.add(how.damage(new LogDamage(group.node(node).data().resolve("log"), random)));
+      description.add(how.damage(new LogDamage(group.node(node).data().resolve("log"), random)));
     }
     return new Healing(
         killed.heal(),
         () -> {
           for (long node : which) {
-            whole.await(node, group.startedInDoubt(node));
+            repair.await(node, group.startedInDoubt(node));
           }
         });
   }
 
   /** A way to corrupt a log; returns a description of it. */
-  interface Damaging {
+  interface Corruption {
     String damage(LogDamage log) throws IOException;
   }
 
   /** Waits for the repair of a node whose log was corrupted. */
-  interface WholeAgain {
+  interface RepairWaiter {
     /** Returns when the node's log is complete again, or a time-out has been reported. */
     void await(long node, boolean startedInDoubt) throws InterruptedException;
   }

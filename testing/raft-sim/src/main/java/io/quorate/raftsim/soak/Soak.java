@@ -76,7 +76,7 @@ public final class Soak {
     SoakReport report = SoakRun.of(config, Soak::line).run();
     System.out.println(report.words());
     if (report.isSound() && keep == null) {
-      forgetNodes(config.directory());
+      deleteNodeData(config.directory());
     }
     return report.isSound() ? 0 : 1;
   }
@@ -105,7 +105,7 @@ public final class Soak {
   }
 
   /** Deletes the nodes' data after a successful end; logs and history are kept. */
-  private static void forgetNodes(Path directory) throws IOException {
+  private static void deleteNodeData(Path directory) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       for (Path each : all.toList()) {
         if (each.getFileName().toString().matches("node-\\d+")) {

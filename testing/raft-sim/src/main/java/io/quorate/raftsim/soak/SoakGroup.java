@@ -34,7 +34,7 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
   private final Collection<Long> doubtful = new ConcurrentSkipListSet<>();
 
   /** The directory of the client sockets; null before the first start. */
-  private volatile @Nullable Path doors;
+  private volatile @Nullable Path socketDirectory;
 
   private long last;
 
@@ -53,19 +53,19 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
   void begin(int size) throws IOException {
     String voters =
         LongStream.rangeClosed(1, size).mapToObj(Long::toString).collect(Collectors.joining(","));
-    // A short path: that of a socket is limited to about a hundred characters.
+    // Use a short path, because socket paths are limited to about a hundred characters.
     Path folder = Files.createTempDirectory("quorate-soak-");
-    doors = folder;
+    socketDirectory = folder;
     for (int i = 0; i < size; i++) {
-      make(folder, voters);
+      createNode(folder, voters);
     }
-    start(numbers());
+    start(nodeIds());
   }
 
-  private long make(Path doors, String voters) throws IOException {
+  private long createNode(Path socketDirectory, String voters) throws IOException {
     long node = ++last;
     links.add(node);
-    nodes.put(node, new NodeProcess(node, directory, doors, voters, links, findings));
+    nodes.put(node, new NodeProcess(node, directory, socketDirectory, voters, links, findings));
     return node;
   }
 
@@ -83,14 +83,14 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
   }
 
   @Override
-  public Collection<Long> numbers() {
+  public Collection<Long> nodeIds() {
     return List.copyOf(nodes.keySet());
   }
 
   @Override
-  public @Nullable Path door(long node) {
+  public @Nullable Path socketPath(long node) {
     NodeProcess process = nodes.get(node);
-    return process == null ? null : process.door();
+    return process == null ? null : process.socketPath();
   }
 
   /** Starts nodes at the same time, and waits until all listen. */
@@ -118,7 +118,9 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
     }
   }
 
-  /** Whether a node was in doubt at its last start; the answer is true only once for each start. */
+  /**
+   * Returns whether a node detected possible data loss at its last start, and clears that flag.
+   */
   boolean startedInDoubt(long node) {
     return doubtful.remove(node);
   }
@@ -128,20 +130,22 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
    *
    * @return its number
    */
-  long startStranger() throws IOException {
-    long node = make(requireNonNull(doors, "doors"), SoakNode.NOBODY);
+  long startNonMember() throws IOException {
+    long node = createNode(requireNonNull(socketDirectory, "doors"), SoakNode.NOBODY);
     start(List.of(node));
-    nodes.values().forEach(NodeProcess::meet);
+    nodes.values().forEach(NodeProcess::updatePeers);
     return node;
   }
 
-  /** Stops a node for good, and deletes its data. */
-  void forget(long number) throws IOException {
+  /**
+   * Stops a node permanently and deletes its data.
+   */
+  void decommission(long number) throws IOException {
     NodeProcess node = node(number);
     node.kill();
     nodes.remove(number);
     links.remove(number);
-    nodes.values().forEach(NodeProcess::meet);
+    nodes.values().forEach(NodeProcess::updatePeers);
     Trees.delete(node.data());
   }
 
@@ -161,7 +165,7 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
   public void close() {
     nodes.values().forEach(NodeProcess::kill);
     links.close();
-    Path folder = doors;
+    Path folder = socketDirectory;
     try {
       if (folder != null) {
         Trees.delete(folder);

@@ -31,21 +31,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SoakRun {
   private static final Duration CONVERGENCE_MAX = Duration.ofSeconds(60);
-  private static final Duration FIRST_MAX = Duration.ofSeconds(60);
+  private static final Duration STARTUP_MAX = Duration.ofSeconds(60);
 
   private final SoakConfig config;
   private final @Nullable Iterator<Fault> plan;
   private final Consumer<String> says;
   private final Ticker ticker = Ticker.system();
   private final Findings findings;
-  private final Accounts accounts;
+  private final WriteChecker writeChecker;
 
   private SoakRun(SoakConfig config, @Nullable Iterator<Fault> plan, Consumer<String> says) {
     this.config = config;
     this.plan = plan;
     this.says = says;
     findings = new Findings(says);
-    accounts = new Accounts(findings);
+    writeChecker = new WriteChecker(findings);
   }
 
   /**
@@ -102,7 +102,7 @@ public final class SoakRun {
   }
 
   /** Draws faults of all kinds that these links support. */
-  private Iterator<Fault> drawn(Links links) {
+  private Iterator<Fault> randomPlan(Links links) {
     Set<Kind> kinds = EnumSet.allOf(Kind.class);
     if (!links.canBeLate()) {
       kinds.remove(Kind.LATE);
@@ -111,19 +111,19 @@ public final class SoakRun {
   }
 
   private SoakReport run(SoakGroup group) throws IOException, InterruptedException {
-    Load load = new Load(config, group, ticker, accounts, findings);
-    try (Watch watch = new Watch(group, ticker, findings)) {
+    Load load = new Load(config, group, ticker, writeChecker, findings);
+    try (ClusterMonitor monitor = new ClusterMonitor(group, ticker, findings)) {
       group.begin(config.nodes());
-      group.numbers().forEach(watch::follow);
-      if (!watch.isSettledWithin(FIRST_MAX)) {
-        throw new IOException("the nodes do not respond: " + watch.words());
+      group.nodeIds().forEach(monitor::follow);
+      if (!monitor.awaitConvergence(STARTUP_MAX)) {
+        throw new IOException("the nodes do not respond: " + monitor.words());
       }
-      Nemesis nemesis = new Nemesis(group, watch, load, ticker, findings, says);
+      Nemesis nemesis = new Nemesis(group, monitor, load, ticker, findings, says);
       load.begin();
       try {
-        nemesis.run(plan == null ? drawn(group.links()) : plan);
+        nemesis.run(plan == null ? randomPlan(group.links()) : plan);
       } catch (IOException e) {
-        // A killed node does not start again; check the history up to here.
+        // A killed node failed to restart. Report that, and still check the history so far.
         findings.add(e.getMessage() == null ? e.toString() : e.getMessage());
       } finally {
         load.end();
@@ -132,14 +132,14 @@ public final class SoakRun {
       says.accept("load has ended; waiting until all nodes have converged");
       group.heal();
       boolean converged =
-          watch.isSettledWithin(CONVERGENCE_MAX)
+          monitor.awaitConvergence(CONVERGENCE_MAX)
               && load.readAll(CONVERGENCE_MAX)
-              && watch.isSettledWithin(CONVERGENCE_MAX);
-      new Members(group, watch).requireAgreement(findings);
-      says.accept(watch.words());
-      int[] snapshots = watch.snapshots();
+              && monitor.awaitConvergence(CONVERGENCE_MAX);
+      new Members(group, monitor).requireAgreement(findings);
+      says.accept(monitor.words());
+      int[] snapshots = monitor.snapshots();
       says.accept("snapshots: %d taken, %d restored".formatted(snapshots[0], snapshots[1]));
-      Seen seen = new Seen(watch.elections(), Duration.ofNanos(longestGap), converged);
+      Seen seen = new Seen(monitor.elections(), Duration.ofNanos(longestGap), converged);
       return report(load, nemesis, group.links().describe(), seen);
     }
   }
@@ -163,7 +163,7 @@ public final class SoakRun {
             history.count(Operation.Outcome.OK),
             history.count(Operation.Outcome.FAILED),
             history.count(Operation.Outcome.UNKNOWN),
-            accounts.acknowledged(),
+            writeChecker.acknowledged(),
             nemesis.counts(),
             network,
             nemesis.doubts(),

@@ -67,7 +67,9 @@ final class Summary {
             report.isSound() ? "sound" : "not sound");
   }
 
-  /** A string of printable ASCII; anything else is escaped. */
+  /**
+   * Returns a JSON string literal in which all characters other than printable ASCII are escaped.
+   */
   private static String text(String words) {
     StringBuilder text = new StringBuilder("\"");
     for (int i = 0; i < words.length(); i++) {

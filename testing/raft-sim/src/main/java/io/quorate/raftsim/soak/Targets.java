@@ -11,11 +11,11 @@ import java.util.TreeSet;
 /** Selects the nodes for the next fault, so that no process is affected by two faults at once. */
 final class Targets {
   private final ClientEndpoints nodes;
-  private final Watch watch;
+  private final ClusterMonitor monitor;
   private final Random random;
 
   /** The nodes that are killed or paused now. */
-  private final Set<Long> struck = new TreeSet<>();
+  private final Set<Long> affected = new TreeSet<>();
 
   /** The nodes that are joining now. */
   private final Set<Long> joining = new TreeSet<>();
@@ -23,34 +23,34 @@ final class Targets {
   /** The nodes that are being removed, or were. */
   private final Set<Long> leaving = new TreeSet<>();
 
-  Targets(ClientEndpoints nodes, Watch watch, Random random) {
+  Targets(ClientEndpoints nodes, ClusterMonitor monitor, Random random) {
     this.nodes = nodes;
-    this.watch = watch;
+    this.monitor = monitor;
     this.random = random;
   }
 
-  /** Up to {@code most} nodes without a fault. */
-  List<Long> some(int most) {
-    List<Long> left = new ArrayList<>(nodes.numbers());
-    left.removeAll(struck);
-    Collections.shuffle(left, random);
-    return List.copyOf(left.subList(0, Math.min(most, left.size())));
+  /** Up to {@code limit} nodes without a fault. */
+  List<Long> some(int limit) {
+    List<Long> candidates = new ArrayList<>(nodes.nodeIds());
+    candidates.removeAll(affected);
+    Collections.shuffle(candidates, random);
+    return List.copyOf(candidates.subList(0, Math.min(limit, candidates.size())));
   }
 
   /** The leader, if it has no fault yet; else any other node. */
   List<Long> leader() {
-    long leader = watch.leader();
-    return leader == 0 || struck.contains(leader) ? some(1) : List.of(leader);
+    long leader = monitor.leader();
+    return leader == 0 || affected.contains(leader) ? some(1) : List.of(leader);
   }
 
   /** Marks nodes as affected until {@link #clear}. */
-  void strike(Collection<Long> which) {
-    struck.addAll(which);
+  void markAffected(Collection<Long> which) {
+    affected.addAll(which);
   }
 
   /** The nodes that are certainly members, because they are neither joining nor leaving. */
-  List<Long> settled() {
-    List<Long> members = new ArrayList<>(nodes.numbers());
+  List<Long> stableMembers() {
+    List<Long> members = new ArrayList<>(nodes.nodeIds());
     members.removeAll(joining);
     members.removeAll(leaving);
     return members;
@@ -71,7 +71,7 @@ final class Targets {
   }
 
   void clear() {
-    struck.clear();
+    affected.clear();
     joining.clear();
   }
 }

@@ -24,8 +24,8 @@ public final class World {
   private final PriorityQueue<Event> queue = new PriorityQueue<>();
   private final Trace trace;
   private long nowNanos;
-  private long asked;
-  private long done;
+  private long scheduled;
+  private long executed;
   private @Nullable Found found;
 
   /**
@@ -51,7 +51,7 @@ public final class World {
 
   /** The number of events so far. */
   public long events() {
-    return done;
+    return executed;
   }
 
   /**
@@ -71,7 +71,7 @@ public final class World {
 
   /** Schedules a task; with delay 0 it runs after the tasks that are due now. */
   public void after(long delayNanos, Runnable task) {
-    queue.add(new Event(nowNanos + Math.max(0, delayNanos), asked++, task));
+    queue.add(new Event(nowNanos + Math.max(0, delayNanos), scheduled++, task));
   }
 
   /** Runs the next event; returns whether there was one. */
@@ -81,7 +81,7 @@ public final class World {
       return false;
     }
     nowNanos = next.at;
-    done++;
+    executed++;
     next.task.run();
     return true;
   }

@@ -14,7 +14,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What can happen to the real store on a simulated disk. */
+/**
+ * Tests the faults that a simulated disk injects into the real store.
+ */
 final class WalDiskTest {
   private static final long SECOND = 1_000_000_000;
   private static final SnapshotMark BEGINNING = SnapshotMark.beginning(Membership.of(1, 2, 3));
@@ -28,7 +30,7 @@ final class WalDiskTest {
   }
 
   @Test
-  void a_full_disk_has_no_room_until_some_is_made() throws IOException {
+  void a_full_disk_reports_no_space_until_it_is_freed() throws IOException {
     World world = new World(1, null);
     WalDisk disk = disk(world);
     ReplicaStore store = disk.open(BEGINNING).store();
@@ -50,7 +52,7 @@ final class WalDiskTest {
   }
 
   @Test
-  void one_damaged_place_leaves_term_and_vote() throws IOException {
+  void term_and_vote_survive_a_single_corruption() throws IOException {
     int doubts = 0;
     for (long seed = 1; seed <= 40; seed++) {
       World world = new World(seed, null);
@@ -73,23 +75,25 @@ final class WalDiskTest {
     assertThat(doubts).as("damaged entries").isBetween(1, 39);
   }
 
-  /** What it learns first may be an old membership, in which it has a vote. */
+  /**
+   * The first configuration that such a node receives may be an obsolete one in which it is a voter.
+   */
   @Test
-  void a_new_node_that_does_not_know_the_members_is_in_doubt_until_it_has_everything()
+  void a_new_node_without_a_membership_is_in_doubt_until_it_has_caught_up()
       throws IOException {
     World world = new World(1, null);
-    SnapshotMark stranger = SnapshotMark.beginning(Membership.NONE);
+    SnapshotMark noMembers = SnapshotMark.beginning(Membership.NONE);
     for (NodeDisk disk : List.of(disk(world), new ModelDisk(world, 1, DiskHabits.calm()))) {
-      assertThat(disk.open(stranger).restored().inDoubt()).isTrue();
+      assertThat(disk.open(noMembers).restored().inDoubt()).isTrue();
       disk.crash();
-      NodeDisk.Opened again = disk.open(stranger);
+      NodeDisk.Opened again = disk.open(noMembers);
       assertThat(again.restored().inDoubt()).isTrue();
 
       again.store().doubtOver(1);
       again.store().flush();
       world.runUntil(world.nowNanos() + SECOND);
       disk.crash();
-      assertThat(disk.open(stranger).restored().inDoubt()).isFalse();
+      assertThat(disk.open(noMembers).restored().inDoubt()).isFalse();
     }
   }
 

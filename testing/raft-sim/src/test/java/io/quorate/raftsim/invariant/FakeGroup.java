@@ -13,7 +13,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Nodes that are whatever a test says. */
+/**
+ * A group whose state is set directly by a test, and which records the violations reported to it.
+ */
 final class FakeGroup implements GroupView {
   static final Membership MEMBERS = Membership.of(1, 2, 3);
 
@@ -21,7 +23,9 @@ final class FakeGroup implements GroupView {
   final StoredLog agreed = new StoredLog();
   final List<String> violated = new ArrayList<>();
 
-  /** A node that is whatever a test says. */
+  /**
+   * A node whose status, log and disk are set directly by a test.
+   */
   static final class Node implements NodeView {
     final long id;
     Status status = status(Role.FOLLOWER, 1, 0, 0);
@@ -55,7 +59,9 @@ final class FakeGroup implements GroupView {
           List.of());
     }
 
-    /** What the disk holds: a term, a vote and entries, all of one term. */
+    /**
+     * Sets the node's durable term, vote and entries.
+     */
     Node disk(long term, long vote, EntryBatch... batches) {
       StoredLog log = new StoredLog();
       for (EntryBatch batch : batches) {

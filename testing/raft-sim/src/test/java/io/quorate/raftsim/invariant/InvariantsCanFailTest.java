@@ -18,18 +18,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Each invariant is silent about what is right, and says so where it is broken. */
+/**
+ * Tests that each invariant accepts correct behaviour and reports a violation.
+ */
 final class InvariantsCanFailTest {
   private final FakeGroup group = new FakeGroup();
   private final FakeGroup.Node one = group.node(1);
   private final FakeGroup.Node two = group.node(2);
   private final FakeGroup.Node three = group.node(3);
 
-  private void stillSound() {
+  private void assertNoViolation() {
     assertThat(group.violated).isEmpty();
   }
 
-  private void broken(Invariant invariant) {
+  private void assertViolated(Invariant invariant) {
     assertThat(group.violated).contains(invariant.name());
   }
 
@@ -45,209 +47,209 @@ final class InvariantsCanFailTest {
     Invariant invariant = new ElectionSafety();
     step(invariant, group, one, one.status(Role.LEADER, 4, 0, 0));
     step(invariant, group, two, two.status(Role.LEADER, 5, 0, 0));
-    stillSound();
+    assertNoViolation();
     step(invariant, group, three, three.status(Role.LEADER, 5, 0, 0));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void entries_that_follow_another_term_break_log_matching() {
+  void equal_entries_with_different_predecessors_break_log_matching() {
     Invariant invariant = new LogMatching();
     one.written.append(batch(1, 1));
     two.written.append(batch(2, 1));
     invariant.onAppend(group, one, batch(3, 2));
     invariant.onAppend(group, three, batch(1, 1));
-    stillSound();
+    assertNoViolation();
     invariant.onAppend(group, two, batch(3, 2));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void a_leader_without_what_is_agreed_on_breaks_completeness() {
+  void a_leader_without_a_committed_entry_breaks_leader_completeness() {
     Invariant invariant = new LeaderCompleteness();
     group.agreed.append(batch(1, 1));
     one.written.append(batch(1, 1));
     step(invariant, group, one, one.status(Role.LEADER, 2, 1, 1));
-    stillSound();
+    assertNoViolation();
     step(invariant, group, two, two.status(Role.LEADER, 3, 0, 0));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void an_agreement_that_a_later_leader_lacks_breaks_completeness() {
+  void committing_an_entry_that_a_later_leader_lacks_breaks_leader_completeness() {
     Invariant invariant = new LeaderCompleteness();
     step(invariant, group, one, one.status(Role.LEADER, 3, 0, 0));
     two.status = two.status(Role.LEADER, 4, 1, 1);
     invariant.onAgreed(group, two, batch(2, 1));
-    stillSound();
+    assertNoViolation();
     two.status = two.status(Role.LEADER, 2, 1, 1);
     invariant.onAgreed(group, two, batch(2, 1));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void another_command_at_an_index_breaks_the_state_machines_safety() {
+  void different_commands_at_one_index_break_state_machine_safety() {
     Invariant invariant = new StateMachineSafety();
     group.agreed.append(batch(1, 1));
     invariant.onApplied(group, one, 1, 77);
     invariant.onApplied(group, two, 1, 77);
-    stillSound();
+    assertNoViolation();
     invariant.onApplied(group, three, 1, 78);
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void applying_what_is_not_agreed_on_breaks_it_too() {
+  void applying_an_uncommitted_entry_breaks_state_machine_safety() {
     Invariant invariant = new StateMachineSafety();
     invariant.onApplied(group, one, 1, 77);
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void an_agreement_on_one_disk_of_three_is_not_durable() {
+  void committing_an_entry_stored_on_one_of_three_disks_is_detected() {
     Invariant invariant = new CommittedIsDurable();
     one.disk(1, 0, batch(1, 1), batch(1, 2));
     two.disk(1, 0, batch(1, 1));
     invariant.onAgreed(group, one, batch(1, 1));
-    stillSound();
+    assertNoViolation();
     invariant.onAgreed(group, one, batch(1, 2));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void an_index_that_falls_is_found() {
+  void a_decreasing_commit_index_is_detected() {
     Invariant invariant = new MonotonicIndexes();
     one.written.append(batch(1, 1));
     step(invariant, group, one, one.status(Role.FOLLOWER, 1, 1, 1));
-    stillSound();
+    assertNoViolation();
     step(invariant, group, one, one.status(Role.FOLLOWER, 1, 1, 0));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void a_second_vote_in_a_term_is_found() {
+  void a_second_vote_in_a_term_is_detected() {
     Invariant invariant = new OneVotePerTerm();
     invariant.onSend(group, one, 2, new Message.VoteReply(5, true));
     invariant.onSend(group, one, 3, new Message.VoteReply(5, false));
     invariant.onSend(group, one, 3, new Message.VoteReply(6, true));
-    stillSound();
+    assertNoViolation();
     invariant.onSend(group, one, 3, new Message.VoteReply(5, true));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void a_vote_that_is_not_on_disk_is_said_too_early() {
+  void sending_a_vote_before_it_is_durable_is_detected() {
     Invariant invariant = new DurableBeforeSend();
     one.disk(5, 2);
     invariant.onSend(group, one, 2, new Message.VoteReply(5, true));
-    stillSound();
+    assertNoViolation();
     invariant.onSend(group, one, 2, new Message.VoteReply(6, true));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void an_entry_that_is_not_on_disk_is_acknowledged_too_early() {
+  void acknowledging_an_entry_before_it_is_durable_is_detected() {
     Invariant invariant = new DurableBeforeSend();
     one.disk(5, 2, batch(5, 1));
     invariant.onSend(group, one, 2, new Message.AppendAck(5, 1, 0, 1));
-    stillSound();
+    assertNoViolation();
     invariant.onSend(group, one, 2, new Message.AppendAck(5, 2, 0, 1));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void an_acknowledged_entry_that_is_not_the_leaders_is_found() {
+  void acknowledging_an_entry_that_conflicts_with_the_leader_is_detected() {
     Invariant invariant = new DurableBeforeSend();
     one.disk(5, 2, batch(4, 1));
     two.written.append(batch(5, 1));
     two.status = two.status(Role.LEADER, 5, 1, 0);
     invariant.onSend(group, one, 2, new Message.AppendAck(5, 1, 0, 1));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void leading_before_the_own_vote_is_on_disk_is_found() {
+  void becoming_leader_before_the_self_vote_is_durable_is_detected() {
     Invariant invariant = new DurableBeforeSend();
     one.disk(5, 1);
     step(invariant, group, one, one.status(Role.LEADER, 5, 0, 0));
-    stillSound();
+    assertNoViolation();
     two.disk(5, 1);
     step(invariant, group, two, two.status(Role.LEADER, 6, 0, 0));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void a_start_without_an_entry_that_counted_breaks_a_promise() {
+  void losing_a_committed_entry_across_a_restart_is_detected() {
     Invariant invariant = new PromisesKept();
     group.agreed.append(batch(1, 1));
     one.disk(1, 0, batch(1, 1));
     invariant.onStart(group, one, one.promised, one.promised.log());
-    stillSound();
+    assertNoViolation();
     invariant.onStart(group, one, one.promised, new StoredLog());
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void a_start_without_a_vote_breaks_a_promise() {
+  void losing_a_vote_across_a_restart_is_detected() {
     Invariant invariant = new PromisesKept();
     one.disk(7, 2);
     invariant.onStart(group, one, one.promised, new StoredLog());
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void a_second_configuration_before_the_first_is_agreed_on_is_found() {
+  void a_second_configuration_before_the_first_is_committed_is_detected() {
     Invariant invariant = new OneChangeAtATime();
     one.written.append(batch(2, 1));
     one.status = one.status(Role.LEADER, 2, 1, 1);
     invariant.onAppend(group, one, configuration(2, 2, Membership.of(1, 2)));
-    stillSound();
+    assertNoViolation();
     one.written.append(configuration(2, 2, Membership.of(1, 2)));
     invariant.onAppend(group, one, configuration(2, 3, Membership.of(1, 2, 3)));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void a_change_without_a_common_quorum_is_found() {
+  void a_membership_change_without_overlapping_quorums_is_detected() {
     Invariant invariant = new OneChangeAtATime();
     one.written.append(batch(2, 1));
     one.status = one.status(Role.LEADER, 2, 1, 1);
     invariant.onAppend(group, one, configuration(2, 2, Membership.of(1, 4, 5)));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void snapshots_that_differ_are_found() {
+  void different_snapshots_of_one_index_are_detected() {
     Invariant invariant = new SnapshotsEqual();
     group.agreed.append(batch(1, 1));
     SnapshotMark mark = new SnapshotMark(1, 1, FakeGroup.MEMBERS);
     invariant.onSnapshot(group, one, mark, 7);
     invariant.onSnapshot(group, two, mark, 7);
-    stillSound();
+    assertNoViolation();
     invariant.onSnapshot(group, three, mark, 8);
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void a_leader_that_drops_entries_is_found() {
+  void a_leader_truncating_its_log_is_detected() {
     Invariant invariant = new LeaderAppendsOnly();
     one.written.append(batch(1, 1));
     invariant.onTruncate(group, one, 1);
     step(invariant, group, one, one.status(Role.FOLLOWER, 2, 0, 0));
-    stillSound();
+    assertNoViolation();
     step(invariant, group, one, one.status(Role.LEADER, 3, 1, 0));
     invariant.onTruncate(group, one, 1);
     step(invariant, group, one, one.status(Role.LEADER, 3, 0, 0));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void dropping_what_is_agreed_on_is_found() {
+  void truncating_a_committed_entry_is_detected() {
     Invariant invariant = new LeaderAppendsOnly();
     group.agreed.append(batch(1, 1));
     one.written.append(batch(1, 1));
     invariant.onTruncate(group, one, 1);
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   private static Starts starts(long own, Map<Long, Starts.Known> others) {
@@ -255,32 +257,32 @@ final class InvariantsCanFailTest {
   }
 
   @Test
-  void talking_to_a_node_that_has_not_stored_the_start_is_found() {
+  void sending_before_the_peer_has_recorded_the_start_is_detected() {
     Invariant invariant = new StartKnownFirst();
     one.promised.starts(starts(7, Map.of()));
     two.promised.starts(starts(8, Map.of(1L, new Starts.Known(7, 0))));
     three.promised.starts(starts(9, Map.of(1L, new Starts.Known(6, 0))));
     invariant.onSend(group, one, 2, new Message.HeartbeatAck(1, 1, 0));
-    stillSound();
+    assertNoViolation();
     invariant.onSend(group, one, 3, new Message.HeartbeatAck(1, 1, 0));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void a_vote_of_a_node_that_has_lost_its_disk_is_found() {
+  void a_vote_from_a_node_that_lost_its_disk_is_detected() {
     DiskLosses invariant = new DiskLosses();
     Message vote = new Message.VoteReply(5, true);
     invariant.lost(1, Set.of(2L), true);
     invariant.onSend(group, one, 3, vote);
-    stillSound();
+    assertNoViolation();
     invariant.onSend(group, one, 2, vote);
-    broken(invariant);
+    assertViolated(invariant);
 
     group.violated.clear();
     EntryBatch without = configuration(5, 1, Membership.of(2, 3));
     invariant.onAgreed(group, two, without);
     invariant.onSend(group, one, 2, vote);
-    stillSound();
+    assertNoViolation();
     assertThat(invariant.isAwaited(1)).isTrue();
     invariant.onAgreed(group, two, configuration(5, 2, Membership.of(1, 2, 3)));
     assertThat(invariant.isOpen(1)).as("it has nothing yet").isTrue();
@@ -291,36 +293,38 @@ final class InvariantsCanFailTest {
     assertThat(invariant.isOpen(1)).isFalse();
   }
 
-  /** Its vote had decided nothing: the configuration that gave it one had not taken effect. */
+  /**
+   * The node was a voter only in an uncommitted configuration, so no decision depends on its lost data.
+   */
   @Test
-  void a_leader_without_the_configuration_that_gave_a_vote_ends_the_loss() {
+  void a_wiped_node_may_send_once_a_new_leader_lacks_its_uncommitted_promotion() {
     DiskLosses invariant = new DiskLosses();
     Message vote = new Message.VoteReply(5, true);
     invariant.onAgreed(group, two, configuration(4, 1, Membership.of(2, 3)));
     invariant.lost(1, Set.of(2L), true);
     step(invariant, group, two, two.status(Role.LEADER, 5, 1, 1));
     invariant.onSend(group, one, 2, vote);
-    broken(invariant);
+    assertViolated(invariant);
 
     group.violated.clear();
     step(invariant, group, two, two.status(Role.FOLLOWER, 6, 1, 1));
     step(invariant, group, two, two.status(Role.LEADER, 6, 1, 1, Membership.of(2, 3)));
     invariant.onSend(group, one, 2, vote);
-    stillSound();
+    assertNoViolation();
   }
 
   @Test
-  void a_leader_does_not_end_the_loss_of_a_committed_vote() {
+  void a_wiped_voter_may_not_send_while_its_demotion_is_uncommitted() {
     DiskLosses invariant = new DiskLosses();
     invariant.onAgreed(group, two, configuration(4, 1, Membership.of(1, 2, 3)));
     invariant.lost(1, Set.of(2L), true);
     step(invariant, group, two, two.status(Role.LEADER, 5, 1, 1, Membership.of(2, 3)));
     invariant.onSend(group, one, 2, new Message.VoteReply(5, true));
-    broken(invariant);
+    assertViolated(invariant);
   }
 
   @Test
-  void every_invariant_of_the_judge_has_a_name_of_its_own() {
+  void every_invariant_has_a_unique_name() {
     List<String> names = Judge.invariants(new DiskLosses()).stream().map(Invariant::name).toList();
 
     assertThat(names).doesNotHaveDuplicates().hasSize(14);

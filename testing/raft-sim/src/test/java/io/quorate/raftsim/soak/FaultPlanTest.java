@@ -22,12 +22,12 @@ final class FaultPlanTest {
   }
 
   @Test
-  void a_seed_is_a_plan() {
+  void the_seed_determines_the_plan() {
     assertThat(first(50, 7)).isEqualTo(first(50, 7)).isNotEqualTo(first(50, 8));
   }
 
   @Test
-  void each_kind_strikes_as_often_as_the_others() {
+  void each_round_contains_every_kind_once() {
     List<Kind> kinds = new ArrayList<>();
     first(100, 7).forEach(fault -> kinds.addAll(fault.kinds()));
     int round = Kind.values().length;
@@ -37,7 +37,7 @@ final class FaultPlanTest {
   }
 
   @Test
-  void what_strikes_at_once_strikes_in_different_ways() {
+  void concurrent_faults_are_of_different_kinds() {
     assertThat(first(5_000, 7))
         .allMatch(fault -> Set.copyOf(fault.kinds()).size() == fault.kinds().size());
   }
@@ -54,15 +54,15 @@ final class FaultPlanTest {
   }
 
   @Test
-  void members_change_while_something_else_goes_wrong() {
+  void a_membership_change_is_always_combined_with_another_fault() {
     assertThat(first(500, 7))
-        .filteredOn(fault -> fault.kinds().getFirst().isOfMembers())
+        .filteredOn(fault -> fault.kinds().getFirst().changesMembership())
         .isNotEmpty()
         .allMatch(fault -> fault.kinds().size() == 2);
   }
 
   @Test
-  void a_plan_has_only_what_it_was_given() {
+  void a_plan_contains_only_the_requested_kinds() {
     FaultPlan plan = new FaultPlan(7, List.of(Kind.RING));
     assertThat(plan.next().kinds()).containsOnly(Kind.RING);
   }

@@ -24,33 +24,39 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One client before a node that always answers the same. */
+/**
+ * Tests how a client records outcomes, against a fake node that always sends the same response.
+ */
 @Timeout(300)
 final class LoadTest {
-  private static final int ANSWERS = 5;
+  private static final int RESPONSES = 5;
 
-  /** Longer than any answer takes: one that is late would be an unknown outcome. */
+  /**
+   * A generous timeout, because a late response would be recorded as an unknown outcome.
+   */
   private static final Duration LONG = Duration.ofMinutes(1);
 
   @TempDir Path directory;
 
   private final Findings findings = new Findings(what -> {});
-  private final Accounts accounts = new Accounts(findings);
+  private final WriteChecker writeChecker = new WriteChecker(findings);
 
-  /** What a client writes down of a node that answers so; an empty answer closes. */
-  private List<Operation> told(String answer) throws Exception {
-    CountDownLatch enough = new CountDownLatch(ANSWERS);
-    Path door = directory.resolve("door");
+  /**
+   * Returns the history that a client records if the node always sends this response. An empty response makes the node close the connection.
+   */
+  private List<Operation> historyFor(String response) throws Exception {
+    CountDownLatch enough = new CountDownLatch(RESPONSES);
+    Path socketPath = directory.resolve("door");
     try (ServerSocketChannel node = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-      node.bind(UnixDomainSocketAddress.of(door));
+      node.bind(UnixDomainSocketAddress.of(socketPath));
       Load load =
           new Load(
               new SoakConfig(3, 1, 20, LONG, LONG, 1, SoakConfig.Network.AUTO, directory),
-              new OneDoor(door),
+              new OneDoor(socketPath),
               Ticker.system(),
-              accounts,
+              writeChecker,
               findings);
-      Thread serves = Thread.ofVirtual().start(() -> serve(node, answer, enough));
+      Thread serves = Thread.ofVirtual().start(() -> serve(node, response, enough));
       load.begin();
       enough.await();
       load.end();
@@ -60,19 +66,22 @@ final class LoadTest {
     }
   }
 
+  /**
+   * A cluster with a single node, which listens on the given socket file.
+   */
   private record OneDoor(Path path) implements ClientEndpoints {
     @Override
-    public Collection<Long> numbers() {
+    public Collection<Long> nodeIds() {
       return List.of(1L);
     }
 
     @Override
-    public Path door(long node) {
+    public Path socketPath(long node) {
       return path;
     }
   }
 
-  private static void serve(ServerSocketChannel node, String answer, CountDownLatch enough) {
+  private static void serve(ServerSocketChannel node, String response, CountDownLatch enough) {
     while (node.isOpen()) {
       try (SocketChannel client = node.accept()) {
         BufferedReader in =
@@ -80,45 +89,45 @@ final class LoadTest {
                 new InputStreamReader(Channels.newInputStream(client), StandardCharsets.US_ASCII));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
           enough.countDown();
-          if (answer.isEmpty()) {
+          if (response.isEmpty()) {
             break;
           }
-          client.write(ByteBuffer.wrap((answer + "\n").getBytes(StandardCharsets.US_ASCII)));
+          client.write(ByteBuffer.wrap((response + "\n").getBytes(StandardCharsets.US_ASCII)));
         }
       } catch (IOException e) {
-        // One client less, or the end.
+        // The client disconnected, or the test closed the listener.
       }
     }
   }
 
   @Test
-  void what_is_refused_is_written_down_as_not_done() throws Exception {
-    assertThat(told("refused because"))
-        .hasSizeGreaterThanOrEqualTo(ANSWERS)
+  void a_rejected_operation_is_recorded_as_failed() throws Exception {
+    assertThat(historyFor("refused because"))
+        .hasSizeGreaterThanOrEqualTo(RESPONSES)
         .allMatch(each -> each.outcome() == Outcome.FAILED);
     assertThat(findings.all()).isEmpty();
   }
 
   @Test
   void a_connection_that_breaks_leaves_an_unknown_outcome() throws Exception {
-    assertThat(told(""))
-        .hasSizeGreaterThanOrEqualTo(ANSWERS)
+    assertThat(historyFor(""))
+        .hasSizeGreaterThanOrEqualTo(RESPONSES)
         .allMatch(each -> each.outcome() == Outcome.UNKNOWN);
     assertThat(findings.all()).isEmpty();
   }
 
   @Test
-  void an_unknown_outcome_has_a_client_of_its_own() throws Exception {
-    assertThat(told("unknown because"))
-        .hasSizeGreaterThanOrEqualTo(ANSWERS)
+  void a_client_takes_a_new_id_after_each_unknown_outcome() throws Exception {
+    assertThat(historyFor("unknown because"))
+        .hasSizeGreaterThanOrEqualTo(RESPONSES)
         .allMatch(each -> each.outcome() == Outcome.UNKNOWN)
         .extracting(Operation::client)
         .doesNotHaveDuplicates();
   }
 
   @Test
-  void a_node_that_tells_all_writers_the_same_is_found_out() throws Exception {
-    told("done 1 7 true");
+  void acknowledging_different_writes_with_the_same_version_is_detected() throws Exception {
+    historyFor("done 1 7 true");
     assertThat(findings.all()).isNotEmpty();
     assertThat(findings.all().getFirst()).contains("version 1");
   }

@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real log, and what its node says when it finds it damaged. */
+/**
+ * Tests that a real node detects the corruption that {@link LogDamage} injects.
+ */
 @Tag("repeat")
 final class LogDamageTest {
   private static final int SEEDS = 5;
@@ -43,8 +45,10 @@ final class LogDamageTest {
 
   @TempDir Path directory;
 
-  /** Starts a group of one, lets it write, and ends it; whether it was in doubt at first. */
-  private static boolean lives(Path data, int commands) {
+  /**
+   * Starts a single-node group, writes commands and stops it. Returns whether the node started in doubt, that is, detected possible data loss.
+   */
+  private static boolean runNode(Path data, int commands) {
     try (RaftServer server =
         RaftServer.open(ServerConfig.of(1, data), SMALL, new LocalNetwork().transport(1))) {
       RaftNode node =
@@ -65,22 +69,24 @@ final class LogDamageTest {
   void a_node_whose_log_has_lost_its_end_is_in_doubt() throws IOException {
     for (int seed = 1; seed <= SEEDS; seed++) {
       Path data = directory.resolve("seed-" + seed);
-      assertThat(lives(data, 20)).isFalse();
-      assertThat(lives(data, 0)).isFalse();
+      assertThat(runNode(data, 20)).isFalse();
+      assertThat(runNode(data, 0)).isFalse();
 
       String damage = new LogDamage(data.resolve("log"), new Random(seed)).loseEnd();
 
       assertThat(damage).isNotEqualTo(LogDamage.NOTHING);
-      assertThat(lives(data, 0)).as("seed %d", seed).isTrue();
+      assertThat(runNode(data, 0)).as("seed %d", seed).isTrue();
     }
   }
 
-  /** Enough seeds to hit padding too, wherever the node's timing has put it. */
+  /**
+   * Uses enough seeds that some flips hit record padding, whose position depends on timing.
+   */
   @Test
   void a_flipped_bit_is_always_detected() throws IOException {
     Path original = directory.resolve("original");
-    assertThat(lives(original, 20)).isFalse();
-    assertThat(lives(original, 0)).isFalse();
+    assertThat(runNode(original, 20)).isFalse();
+    assertThat(runNode(original, 0)).isFalse();
     for (int seed = 1; seed <= 60; seed++) {
       Path copy = Files.createDirectory(directory.resolve("seed-" + seed));
       try (Stream<Path> files = Files.list(original.resolve("log"))) {

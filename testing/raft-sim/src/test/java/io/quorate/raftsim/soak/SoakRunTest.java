@@ -19,23 +19,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes on this machine. */
+/**
+ * Runs short soak tests with real processes on this machine.
+ */
 final class SoakRunTest {
   private static final Duration SHORT = Duration.ofMillis(700);
 
   @TempDir Path directory;
 
-  private SoakReport soaked(Network network, Fault... plan) throws Exception {
+  private SoakReport runSoak(Network network, Fault... plan) throws Exception {
     List<Fault> faults = List.of(plan);
-    List<String> said = new CopyOnWriteArrayList<>();
+    List<String> output = new CopyOnWriteArrayList<>();
 
     SoakReport report =
         SoakRun.of(
                 SoakConfig.of(1, directory).clients(4).lasts(Duration.ofHours(1)).network(network),
                 faults,
-                said::add)
+                output::add)
             .run();
-    assertThat(report.isSound()).as("%s%n%s", String.join("\n", said), report.words()).isTrue();
+    assertThat(report.isSound()).as("%s%n%s", String.join("\n", output), report.words()).isTrue();
     assertThat(report.acknowledgedWrites()).isPositive();
     return report;
   }
@@ -43,7 +45,7 @@ final class SoakRunTest {
   @Test
   void a_soak_injects_the_planned_faults_and_writes_its_history_and_verdict() throws Exception {
     SoakReport report =
-        soaked(
+        runSoak(
             Network.PROXIES,
             new Fault(List.of(Kind.KILL_LEADER, Kind.ONE_WAY), Duration.ofMillis(100)));
 
@@ -54,9 +56,9 @@ final class SoakRunTest {
 
   @Tag("long")
   @Test
-  void a_group_that_is_killed_cut_off_and_paused_keeps_all_it_acknowledged() throws Exception {
+  void acknowledged_writes_survive_killing_isolating_and_pausing_the_leader() throws Exception {
     SoakReport report =
-        soaked(
+        runSoak(
             Network.PROXIES,
             Fault.of(Kind.KILL_LEADER, SHORT),
             Fault.of(Kind.ISOLATE_LEADER, SHORT),
@@ -69,9 +71,9 @@ final class SoakRunTest {
 
   @Tag("long")
   @Test
-  void members_come_and_go_while_others_are_killed_and_lose_what_they_had() throws Exception {
+  void the_group_survives_membership_changes_during_faults_and_a_truncated_log() throws Exception {
     SoakReport report =
-        soaked(
+        runSoak(
             Network.PROXIES,
             new Fault(List.of(Kind.JOIN, Kind.KILL_LEADER), SHORT),
             new Fault(List.of(Kind.REMOVE, Kind.ISOLATE_LEADER), SHORT),
@@ -84,10 +86,10 @@ final class SoakRunTest {
 
   @Tag("long")
   @Test
-  void a_group_whose_packets_are_lost_goes_on_where_it_was() throws Exception {
-    Namespaces.assumeThatTheyCanBeMade();
+  void the_group_recovers_from_packet_loss_in_network_namespaces() throws Exception {
+    Namespaces.assumeAvailable();
     SoakReport report =
-        soaked(
+        runSoak(
             Network.NAMESPACES,
             Fault.of(Kind.STALL_LEADER, SHORT),
             Fault.of(Kind.MUTE_LEADER, SHORT),
@@ -97,8 +99,8 @@ final class SoakRunTest {
 
   @Tag("long")
   @Test
-  void a_node_ends_when_its_parent_is_gone_and_leaves_no_door() throws Exception {
-    Path doors = Files.createDirectory(directory.resolve("doors"));
+  void a_node_exits_and_deletes_its_socket_when_its_parent_exits() throws Exception {
+    Path socketDirectory = Files.createDirectory(directory.resolve("doors"));
     Process node =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -107,7 +109,7 @@ final class SoakRunTest {
                 SoakNode.class.getName(),
                 "1",
                 directory.resolve("node-1").toString(),
-                doors.resolve("1-0").toString(),
+                socketDirectory.resolve("1-0").toString(),
                 "127.0.0.1:0",
                 "1",
                 SoakNode.NOBODY)
@@ -117,7 +119,7 @@ final class SoakRunTest {
       assertThat(out.readLine()).startsWith("ready ");
       node.getOutputStream().close();
       assertThat(node.waitFor()).isEqualTo(3);
-      assertThat(doors).doesNotExist();
+      assertThat(socketDirectory).doesNotExist();
     } finally {
       node.destroyForcibly();
     }

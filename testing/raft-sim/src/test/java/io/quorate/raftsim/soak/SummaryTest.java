@@ -33,7 +33,7 @@ final class SummaryTest {
   }
 
   @Test
-  void all_that_tells_runs_apart_is_there() {
+  void the_summary_contains_the_configuration_and_the_results() {
     assertThat(json())
         .contains(
             "\"seed\": 5,",
@@ -48,7 +48,7 @@ final class SummaryTest {
   }
 
   @Test
-  void a_finding_is_told_as_it_is_and_makes_it_not_sound() {
+  void findings_are_escaped_and_fail_the_verdict() {
     assertThat(json("says \"no\"\\\n", "é"))
         .contains(
             "\"findings\": [\"says \\\"no\\\"\\\\\\u000a\", \"\\u00e9\"],",

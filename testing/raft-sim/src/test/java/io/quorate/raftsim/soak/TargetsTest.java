@@ -14,38 +14,38 @@ final class TargetsTest {
   private static final ClientEndpoints NODES =
       new ClientEndpoints() {
         @Override
-        public Collection<Long> numbers() {
+        public Collection<Long> nodeIds() {
           return List.of(1L, 2L, 3L, 4L);
         }
 
         @Override
-        public @Nullable Path door(long node) {
+        public @Nullable Path socketPath(long node) {
           return null;
         }
       };
 
   private final Targets targets =
       new Targets(
-          NODES, new Watch(NODES, Ticker.system(), new Findings(what -> {})), new Random(1));
+          NODES, new ClusterMonitor(NODES, Ticker.system(), new Findings(what -> {})), new Random(1));
 
   @Test
-  void who_is_on_its_way_in_cannot_be_sent_away_before_it_is_there() {
+  void a_joining_node_is_not_a_candidate_for_removal() {
     targets.join(4);
-    assertThat(targets.settled()).containsExactly(1L, 2L, 3L);
+    assertThat(targets.stableMembers()).containsExactly(1L, 2L, 3L);
     targets.clear();
-    assertThat(targets.settled()).containsExactly(1L, 2L, 3L, 4L);
+    assertThat(targets.stableMembers()).containsExactly(1L, 2L, 3L, 4L);
   }
 
   @Test
-  void who_is_on_its_way_out_is_not_sent_away_again() {
+  void a_leaving_node_is_not_removed_again() {
     targets.leave(2);
     targets.clear();
-    assertThat(targets.settled()).containsExactly(1L, 3L, 4L);
+    assertThat(targets.stableMembers()).containsExactly(1L, 3L, 4L);
   }
 
   @Test
-  void nobody_is_struck_twice_at_once() {
-    targets.strike(List.of(1L, 2L, 3L));
+  void a_node_with_an_active_fault_is_not_selected_again() {
+    targets.markAffected(List.of(1L, 2L, 3L));
     assertThat(targets.some(2)).containsExactly(4L);
     targets.clear();
     assertThat(targets.some(9)).containsExactlyInAnyOrder(1L, 2L, 3L, 4L);

@@ -31,7 +31,9 @@ import java.util.TreeMap;
 final class RaftLogCluster implements AutoCloseable {
   static final int NODES = 3;
 
-  /** A node that runs. */
+  /**
+   * The components of a running node.
+   */
   record Running(RaftServer server, RaftNode node, TransactionTable table) {}
 
   private final Path root;
@@ -40,7 +42,7 @@ final class RaftLogCluster implements AutoCloseable {
   private final LocalNetwork network = new LocalNetwork();
   private final Map<Long, Running> running = new TreeMap<>();
   private final Map<Long, Path> directories = new TreeMap<>();
-  private int lives;
+  private int crashes;
 
   RaftLogCluster(Path root, long snapshotBytes, int sessionsMax) {
     this.root = root;
@@ -97,7 +99,9 @@ final class RaftLogCluster implements AutoCloseable {
     running.put(node, new Running(server, joined, table));
   }
 
-  /** Closes a node in good order. */
+  /**
+   * Shuts down a node cleanly.
+   */
   void stop(long node) {
     Running stopped = running.remove(node);
     if (stopped != null) {
@@ -110,27 +114,28 @@ final class RaftLogCluster implements AutoCloseable {
   }
 
   /**
-   * The death of all processes at once: nothing passes any more, then the directories are copied as
-   * they are. The next life goes on in the copies.
+   * Simulates a simultaneous crash of all nodes: cuts all links, then copies the data directories without a clean shutdown. The next start uses the copies.
    */
   void crashAll() throws IOException {
     running.keySet().forEach(network::isolate);
-    lives++;
+    crashes++;
     for (long node : directories.keySet()) {
       Path left = requireNonNull(directories.get(node));
       Path next;
       int copy = 0;
       do {
-        next = root.resolve("%d-life-%d-%d".formatted(node, lives, copy++));
-      } while (!copied(left, next));
+        next = root.resolve("%d-life-%d-%d".formatted(node, crashes, copy++));
+      } while (!tryCopy(left, next));
       directories.put(node, next);
     }
     stopAll();
     network.healAll();
   }
 
-  /** False where a file went away meanwhile: no process saw such a state. */
-  private static boolean copied(Path from, Path to) throws IOException {
+  /**
+   * Copies a directory. Returns false if a file was deleted during the copy, because the result may then be a state that never existed.
+   */
+  private static boolean tryCopy(Path from, Path to) throws IOException {
     try {
       Files.walkFileTree(
           from,

@@ -42,7 +42,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What is left of a log when nodes die, links break and coordinators change. */
+/**
+ * Tests the replicated transaction log under node failures, network partitions and coordinator failover.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 final class RaftLogFailoverTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
@@ -64,10 +66,10 @@ final class RaftLogFailoverTest {
     cluster.close();
   }
 
-  private RaftTransactionLog open(long node, Duration patience) {
+  private RaftTransactionLog open(long node, Duration timeout) {
     RaftLogCluster.Running through = cluster.node(node);
     RaftLogConfig config =
-        RaftLogConfig.defaults().withPatience(patience).withPause(Duration.ofMillis(5));
+        RaftLogConfig.defaults().withPatience(timeout).withPause(Duration.ofMillis(5));
     RaftTransactionLog log = RaftTransactionLog.open(through.node(), through.table(), config);
     logs.add(log);
     return log;
@@ -77,11 +79,13 @@ final class RaftLogFailoverTest {
     return open(node, Duration.ofSeconds(30));
   }
 
-  /** One that soon gives up, opened while the group answers, however slowly. */
-  private RaftTransactionLog openImpatient(long node, Duration patience) {
+  /**
+   * Opens a log with a short timeout. Retries, because opening can itself time out on a slow machine.
+   */
+  private RaftTransactionLog openWithShortTimeout(long node, Duration timeout) {
     return await()
         .ignoreException(LogUnavailableException.class)
-        .until(() -> open(node, patience), log -> true);
+        .until(() -> open(node, timeout), log -> true);
   }
 
   @Tag("repeat")
@@ -95,12 +99,12 @@ final class RaftLogFailoverTest {
     RaftTransactionLog bob = open(second);
     Map<TxId, Integer> acknowledged = new ConcurrentHashMap<>();
 
-    Epoch anns = ann.acquire("ann", LEASE);
-    appendWhile(ann, anns, "ann", acknowledged, () -> cluster.stop(leader));
-    ann.release(anns);
-    Epoch bobs = bob.acquire("bob", LEASE);
-    appendWhile(bob, bobs, "bob", acknowledged, () -> cluster.start(leader));
-    assertThatThrownBy(() -> ann.append(anns, List.of(begin(tx("late")))))
+    Epoch annEpoch = ann.acquire("ann", LEASE);
+    appendWhile(ann, annEpoch, "ann", acknowledged, () -> cluster.stop(leader));
+    ann.release(annEpoch);
+    Epoch bobEpoch = bob.acquire("bob", LEASE);
+    appendWhile(bob, bobEpoch, "bob", acknowledged, () -> cluster.start(leader));
+    assertThatThrownBy(() -> ann.append(annEpoch, List.of(begin(tx("late")))))
         .isInstanceOf(FencedException.class);
 
     assertThat(acknowledged).hasSizeGreaterThanOrEqualTo(32);
@@ -110,7 +114,7 @@ final class RaftLogFailoverTest {
           List<LogRecord> records = again.read(tx);
           assertThat(records).as("records of %s", tx).hasSize(count);
           for (int seq = 0; seq < count; seq++) {
-            assertThat(records.get(seq)).isEqualTo(own(tx, seq));
+            assertThat(records.get(seq)).isEqualTo(uniqueRecord(tx, seq));
           }
         });
     assertThat(again.head(tx("late"))).isEmpty();
@@ -118,56 +122,57 @@ final class RaftLogFailoverTest {
 
   /** Sixteen threads append, each to its transaction, before, during and after an event. */
   private static void appendWhile(
-      TransactionLog log, Epoch epoch, String who, Map<TxId, Integer> acknowledged, Runnable event)
+      TransactionLog log, Epoch epoch, String owner, Map<TxId, Integer> acknowledged, Runnable event)
       throws Exception {
-    AtomicBoolean over = new AtomicBoolean();
-    CountDownLatch under = new CountDownLatch(16);
+    AtomicBoolean finished = new AtomicBoolean();
+    CountDownLatch allAppending = new CountDownLatch(16);
     try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<Void>> all = new ArrayList<>();
       for (int thread = 0; thread < 16; thread++) {
-        TxId tx = tx(who + "-" + thread);
+        TxId tx = tx(owner + "-" + thread);
         Callable<Void> task =
             () -> {
               for (int seq = 0, beyond = 0; beyond < 10; seq++) {
-                beyond += over.get() ? 1 : 0;
-                log.append(epoch, List.of(own(tx, seq)));
+                beyond += finished.get() ? 1 : 0;
+                log.append(epoch, List.of(uniqueRecord(tx, seq)));
                 acknowledged.put(tx, seq + 1);
                 if (seq == 3) {
-                  under.countDown();
+                  allAppending.countDown();
                 }
               }
               return null;
             };
         all.add(executor.submit(task));
       }
-      assertThat(under.await(60, SECONDS)).isTrue();
+      assertThat(allAppending.await(60, SECONDS)).isTrue();
       event.run();
-      over.set(true);
+      finished.set(true);
       for (Future<Void> each : all) {
         each.get(120, SECONDS);
       }
     }
   }
 
-  private static LogRecord own(TxId tx, int seq) {
+  private static LogRecord uniqueRecord(TxId tx, int seq) {
     LogRecord plain = seq == 0 ? begin(tx) : step(tx, seq);
     return body(plain, (tx + "#" + seq).getBytes(java.nio.charset.StandardCharsets.US_ASCII));
   }
 
   @Tag("repeat")
   @Test
-  void an_append_whose_answer_was_lost_is_not_refused_by_itself() throws Exception {
+  void an_append_retried_after_a_lost_response_does_not_conflict_with_itself() throws Exception {
     long leader = cluster.leader();
     long follower = cluster.other(leader);
     RaftTransactionLog log = open(follower);
     Epoch epoch = log.acquire("ann", LEASE);
-    AtomicBoolean over = new AtomicBoolean();
+    AtomicBoolean finished = new AtomicBoolean();
     Thread breaker =
         Thread.ofPlatform()
             .start(
                 () -> {
-                  while (!over.get()) {
-                    // Questions arrive and their answers do not.
+                  while (!finished.get()) {
+                    // Cut only the return link, so that requests arrive but their responses are
+                    // lost.
                     cluster.network().cut(leader, follower);
                     cluster.network().heal(leader, follower);
                     LockSupport.parkNanos(3_000_000);
@@ -176,11 +181,11 @@ final class RaftLogFailoverTest {
     try {
       TxId tx = tx("contested");
       for (int seq = 0; seq < 100; seq++) {
-        log.append(epoch, List.of(own(tx, seq)));
+        log.append(epoch, List.of(uniqueRecord(tx, seq)));
       }
       assertThat(log.read(tx)).hasSize(100);
     } finally {
-      over.set(true);
+      finished.set(true);
       breaker.join();
     }
   }
@@ -191,23 +196,23 @@ final class RaftLogFailoverTest {
     long leader = cluster.leader();
     long other = cluster.other(leader);
     RaftTransactionLog before = open(leader);
-    Epoch anns = before.acquire("ann", Duration.ofMillis(50));
+    Epoch annEpoch = before.acquire("ann", Duration.ofMillis(50));
     TxId tx = tx("contested");
-    before.append(anns, List.of(begin(tx), step(tx, 1)));
-    RaftTransactionLog ann = openImpatient(leader, Duration.ofSeconds(2));
+    before.append(annEpoch, List.of(begin(tx), step(tx, 1)));
+    RaftTransactionLog ann = openWithShortTimeout(leader, Duration.ofSeconds(2));
 
     cluster.network().isolate(leader);
     RaftTransactionLog bob = open(other);
-    Epoch bobs = acquire(bob, "bob");
-    assertThat(bob.due(bobs, 10)).extracting(TxHead::tx).containsExactly(tx);
-    assertThatThrownBy(() -> ann.append(anns, List.of(step(tx, 2))))
+    Epoch bobEpoch = acquire(bob, "bob");
+    assertThat(bob.due(bobEpoch, 10)).extracting(TxHead::tx).containsExactly(tx);
+    assertThatThrownBy(() -> ann.append(annEpoch, List.of(step(tx, 2))))
         .isInstanceOfAny(IndeterminateException.class, LogUnavailableException.class);
     assertThatThrownBy(() -> ann.read(tx)).isInstanceOf(LogUnavailableException.class);
-    bob.append(bobs, List.of(end(tx, 2)));
+    bob.append(bobEpoch, List.of(end(tx, 2)));
 
     cluster.network().healAll();
     RaftTransactionLog back = open(leader);
-    assertThatThrownBy(() -> back.append(anns, List.of(step(tx, 3))))
+    assertThatThrownBy(() -> back.append(annEpoch, List.of(step(tx, 3))))
         .isInstanceOf(FencedException.class);
     assertThat(back.read(tx)).containsExactly(begin(tx), step(tx, 1), end(tx, 2));
     assertThat(bob.read(tx)).isEqualTo(back.read(tx));
@@ -221,15 +226,15 @@ final class RaftLogFailoverTest {
 
   @Test
   @Tag("trap-12")
-  void without_a_quorum_nothing_is_acknowledged_and_what_is_read_later_is_final() throws Exception {
-    long stays = cluster.leader();
-    RaftTransactionLog before = open(stays);
+  void without_a_quorum_no_append_is_acknowledged_and_a_later_read_is_final() throws Exception {
+    long survivor = cluster.leader();
+    RaftTransactionLog before = open(survivor);
     Epoch epoch = before.acquire("ann", LEASE);
     TxId tx = tx("alone");
     before.append(epoch, List.of(begin(tx)));
-    RaftTransactionLog log = openImpatient(stays, Duration.ofSeconds(1));
+    RaftTransactionLog log = openWithShortTimeout(survivor, Duration.ofSeconds(1));
     for (long node = 1; node <= 3; node++) {
-      if (node != stays) {
+      if (node != survivor) {
         cluster.stop(node);
       }
     }
@@ -238,7 +243,7 @@ final class RaftLogFailoverTest {
     assertThatThrownBy(() -> log.head(tx)).isInstanceOf(LogUnavailableException.class);
     assertThatThrownBy(() -> log.acquire("ann", LEASE)).isInstanceOf(LogUnavailableException.class);
     for (long node = 1; node <= 3; node++) {
-      if (node != stays) {
+      if (node != survivor) {
         cluster.start(node);
       }
     }
@@ -259,30 +264,30 @@ final class RaftLogFailoverTest {
 
   @Tag("repeat")
   @Test
-  void a_node_that_missed_all_gets_it_by_snapshot_and_serves_the_log() throws Exception {
+  void a_lagging_node_catches_up_from_a_snapshot_and_serves_reads() throws Exception {
     long leader = cluster.leader();
-    long away = cluster.other(leader);
-    cluster.stop(away);
+    long lagging = cluster.other(leader);
+    cluster.stop(lagging);
     RaftTransactionLog log = open(leader);
     Epoch epoch = log.acquire("ann", LEASE);
     for (int i = 0; i < 200; i++) {
       TxId tx = tx("t" + i);
       log.append(epoch, List.of(body(begin(tx), new byte[1000]), step(tx, 1)));
     }
-    cluster.start(away);
-    RaftTransactionLog late = open(away);
+    cluster.start(lagging);
+    RaftTransactionLog late = open(lagging);
     for (int i = 0; i < 200; i++) {
       assertThat(late.read(tx("t" + i))).isEqualTo(log.read(tx("t" + i))).hasSize(2);
     }
     cluster.crashAll();
     cluster.startAll();
-    RaftTransactionLog after = open(away);
+    RaftTransactionLog after = open(lagging);
     assertThat(after.read(tx("t199"))).hasSize(2);
     assertThat(after.stats().transactions()).isEqualTo(200);
   }
 
   @Test
-  void a_log_whose_session_the_group_forgot_goes_on_with_another() throws Exception {
+  void an_expired_session_is_replaced_transparently() throws Exception {
     long node = cluster.leader();
     RaftTransactionLog first = open(node);
     Epoch epoch = first.acquire("ann", LEASE);
@@ -297,7 +302,7 @@ final class RaftLogFailoverTest {
   }
 
   @Test
-  void a_log_of_a_closed_server_says_at_once_that_nothing_was_written() throws Exception {
+  void calls_fail_fast_as_unavailable_after_the_server_is_closed() throws Exception {
     long node = cluster.follower();
     RaftTransactionLog log = open(node, Duration.ofMinutes(5));
     Epoch epoch = log.acquire("ann", LEASE);
@@ -311,14 +316,14 @@ final class RaftLogFailoverTest {
   }
 
   @Test
-  void an_append_too_large_is_the_callers_error_and_one_that_fits_is_replicated() throws Exception {
+  void an_oversized_append_is_rejected_and_a_large_valid_one_is_replicated() throws Exception {
     RaftTransactionLog log = open(cluster.follower());
     Epoch epoch = log.acquire("ann", LEASE);
-    int room = RaftLogConfig.defaults().appendBytesMax();
-    assertThatThrownBy(() -> log.append(epoch, List.of(body(begin(tx("a")), new byte[room]))))
+    int limit = RaftLogConfig.defaults().appendBytesMax();
+    assertThatThrownBy(() -> log.append(epoch, List.of(body(begin(tx("a")), new byte[limit]))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("appendBytesMax");
-    // A segment of this group takes records of 2 MiB.
+    // About 2 MiB, which is within the limits of both the transaction log and the store.
     List<LogRecord> fits = List.of(body(begin(tx("a")), new byte[(2 << 20) - 4096]));
     log.append(epoch, fits);
     assertThat(log.read(tx("a"))).isEqualTo(fits);

@@ -14,8 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A group of three on real directories. Each log goes through the next node, so through leaders and
- * followers alike. With no log open, the group is closed and opened again; a crash takes all of it.
+ * Provides the contract tests with logs on a three-node group that uses real directories. Logs are opened on the nodes round-robin, so both leaders and followers are exercised. The group is restarted whenever a log is opened while no other is open, and a crash affects all nodes.
  */
 final class RaftLogHome implements LogHome {
   private final RaftLogCluster cluster;

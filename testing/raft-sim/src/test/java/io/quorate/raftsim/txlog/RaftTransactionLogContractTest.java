@@ -8,7 +8,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Every promise of a transaction log, kept by a group of three with an fsync for each write. */
+/**
+ * Runs the transaction log contract tests against a three-node Raft group with real fsyncs.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("integration")
 final class RaftTransactionLogContractTest extends TransactionLogContract {

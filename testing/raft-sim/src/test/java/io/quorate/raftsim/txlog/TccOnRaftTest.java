@@ -32,7 +32,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Transactions whose decisions are in a replicated log: neither a node nor a coordinator is missed.
+ * Tests that TCC transactions on a replicated log survive the loss of both the Raft leader and the coordinator.
  */
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
@@ -64,12 +64,14 @@ final class TccOnRaftTest {
     return RaftTransactionLog.open(through.node(), through.table(), config);
   }
 
-  /** Seats by key; while it is away it confirms nothing. */
+  /**
+   * A seat reservation resource whose confirm calls fail while it is unavailable.
+   */
   private static final class Seats implements Resource<String, Integer> {
     final CountDownLatch decided = new CountDownLatch(1);
     final Set<String> held = ConcurrentHashMap.newKeySet();
     final Set<String> taken = new ConcurrentSkipListSet<>();
-    volatile boolean away;
+    volatile boolean unavailable;
 
     @Override
     public Integer reserve(TccCall<Integer> call, String seat) {
@@ -79,7 +81,7 @@ final class TccOnRaftTest {
 
     @Override
     public void confirm(TccCall<Integer> call, String seat) throws IOException {
-      if (away) {
+      if (unavailable) {
         decided.countDown();
         throw new IOException("away");
       }
@@ -94,7 +96,7 @@ final class TccOnRaftTest {
   }
 
   @Test
-  void what_was_decided_is_confirmed_through_another_node_when_leader_and_coordinator_are_gone()
+  void a_decided_transaction_is_confirmed_after_leader_and_coordinator_failover()
       throws Exception {
     long leader = cluster.leader();
     long first = cluster.other(leader);
@@ -119,15 +121,15 @@ final class TccOnRaftTest {
         var before = TccCoordinator.open(log, watched, flights)) {
       Outcome<TccResults> done = before.run(new TxId("done"), LONG, flights.with("12A"));
       assertThat(((Outcome.Done<TccResults>) done).value().of(flights.with("12A"))).isEqualTo(7);
-      seats.away = true;
-      var told = before.runAsync(decided, LONG, flights.with("12B"));
+      seats.unavailable = true;
+      var pending = before.runAsync(decided, LONG, flights.with("12B"));
       seats.decided.await();
       cluster.stop(leader);
-      seats.away = false;
+      seats.unavailable = false;
       try (var after = TccCoordinator.open(otherLog, CONFIG, flights)) {
         assertThat(after.run(decided, LONG, flights.with("12B"))).isInstanceOf(Outcome.Done.class);
         assertThat(stopped.get().why()).contains("another coordinator has taken over");
-        assertThat(told.get().id()).isEqualTo(decided);
+        assertThat(pending.get().id()).isEqualTo(decided);
         assertThat(after.outcome(new TxId("done"))).isPresent();
       }
     }

@@ -83,7 +83,8 @@ public final class LinkProxy implements AutoCloseable {
         sockets.add(from);
         Thread.ofVirtual().start(() -> join(from));
       } catch (IOException e) {
-        // Closed, which ends the loop, or a broken connection, which the proxy may lose.
+        // Either the listener was closed, which ends the loop, or one connection failed, which the
+        // client retries.
       }
     }
   }
@@ -137,7 +138,7 @@ public final class LinkProxy implements AutoCloseable {
         out.write(piece, 0, read);
       }
     } catch (IOException e) {
-      // One side has closed; the other one is closed below.
+      // One side disconnected, and both sockets are now closed.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -176,7 +177,7 @@ public final class LinkProxy implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      // Closed anyway.
+      // The socket is being discarded, so a failure to close it is harmless.
     }
   }
 

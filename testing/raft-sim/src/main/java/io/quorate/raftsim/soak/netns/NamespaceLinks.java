@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
  */
 @Internal
 public final class NamespaceLinks implements Links {
-  private static final Path MARKS = Path.of("/run");
+  private static final Path LOCK_DIRECTORY = Path.of("/run");
   private static final int PORT = 7400;
 
   /**
@@ -79,13 +79,12 @@ public final class NamespaceLinks implements Links {
   }
 
   /**
-   * Removes what earlier, killed runs have left, and creates a bridge without nodes.
-   *
-   * @throws IOException if this machine does not allow it; nothing is left behind
+   * Cleans up after earlier runs that were killed, and creates a bridge without nodes.
+   * @throws IOException if namespaces cannot be created on this machine; nothing is left behind
    */
   public static NamespaceLinks make() throws IOException {
-    RunMark.sweep(MARKS, NamespaceLinks::deleteAll);
-    NamespaceLinks links = new NamespaceLinks(RunMark.make(MARKS));
+    RunMark.sweep(LOCK_DIRECTORY, NamespaceLinks::deleteAll);
+    NamespaceLinks links = new NamespaceLinks(RunMark.make(LOCK_DIRECTORY));
     boolean made = false;
     try {
       links.makeHub();
@@ -122,15 +121,15 @@ public final class NamespaceLinks implements Links {
     if (node < 1 || node > NODES_MAX) {
       throw new IllegalArgumentException("node: %d (expected: 1..%d)".formatted(node, NODES_MAX));
     }
-    String place = namespace(node);
-    String cable = "node" + node;
+    String netns = namespace(node);
+    String veth = "node" + node;
     lock.lock();
     try {
       if (closed) {
         throw new IOException("%s: closed (expected: open)".formatted(hub));
       }
-      Tool.run("ip", "netns", "add", place);
-      Tool.run("ip", "-n", place, "link", "set", "lo", "up");
+      Tool.run("ip", "netns", "add", netns);
+      Tool.run("ip", "-n", netns, "link", "set", "lo", "up");
       Tool.run(
           List.of("ip", "-n", hub, "-batch", "-"),
           """
@@ -138,9 +137,9 @@ public final class NamespaceLinks implements Links {
           link set %1$s master bridge
           link set %1$s up
           """
-              .formatted(cable, place));
-      Tool.run("ip", "-n", place, "address", "add", address(node) + "/16", "dev", "eth0");
-      Tool.run("ip", "-n", place, "link", "set", "eth0", "up");
+              .formatted(veth, netns));
+      Tool.run("ip", "-n", netns, "address", "add", address(node) + "/16", "dev", "eth0");
+      Tool.run("ip", "-n", netns, "link", "set", "eth0", "up");
       nodes.add(node);
     } finally {
       lock.unlock();
@@ -170,7 +169,9 @@ public final class NamespaceLinks implements Links {
     return new PeerAddress(address(node), PORT);
   }
 
-  /** Sets the state of these links. The port is always the same. */
+  /**
+   * Does nothing, because every node listens on the same fixed port.
+   */
   @Override
   public void listens(long node, int port) {}
 
@@ -203,7 +204,7 @@ public final class NamespaceLinks implements Links {
         case LinkState.Late late ->
             throw new IllegalArgumentException("state: %s (expected: open or cut)".formatted(late));
       }
-      drop();
+      applyDropRules();
     } finally {
       lock.unlock();
     }
@@ -214,14 +215,14 @@ public final class NamespaceLinks implements Links {
     lock.lock();
     try {
       cut.clear();
-      drop();
+      applyDropRules();
     } finally {
       lock.unlock();
     }
   }
 
   /** Updates the set of cut links, atomically. The caller holds the lock. */
-  private void drop() throws IOException {
+  private void applyDropRules() throws IOException {
     String pairs =
         cut.stream()
             .map(link -> address(link.from()) + " . " + address(link.to()))
@@ -240,7 +241,9 @@ public final class NamespaceLinks implements Links {
     return "namespaces";
   }
 
-  /** Sets the state of these links. A later run removes what cannot be removed now. */
+  /**
+   * Deletes the namespaces. If that fails, a later run deletes them.
+   */
   @Override
   public void close() {
     lock.lock();

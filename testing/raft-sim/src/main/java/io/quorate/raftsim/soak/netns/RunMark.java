@@ -25,8 +25,8 @@ final class RunMark implements AutoCloseable {
   private static final long PID = ProcessHandle.current().pid();
 
   /** Removes the resources of a run that has ended. */
-  interface Undoing {
-    void undo(String name) throws IOException;
+  interface Cleanup {
+    void deleteResources(String name) throws IOException;
   }
 
   private final String name;
@@ -69,22 +69,22 @@ final class RunMark implements AutoCloseable {
    * Removes the resources of runs that have ended. Skips this process's own files, since closing a
    * file releases all locks that the process has on it.
    */
-  static void sweep(Path folder, Undoing undoing) throws IOException {
+  static void sweep(Path folder, Cleanup cleanup) throws IOException {
     try (DirectoryStream<Path> marks = Files.newDirectoryStream(folder, PREFIX + "*" + SUFFIX)) {
       for (Path mark : marks) {
         String name = nameOf(mark);
         if (name.matches(PREFIX + "\\d+-[0-9a-f]{8}") && !name.startsWith(PREFIX + PID + "-")) {
-          sweepOne(mark, undoing);
+          sweepOne(mark, cleanup);
         }
       }
     }
   }
 
-  private static void sweepOne(Path mark, Undoing undoing) throws IOException {
+  private static void sweepOne(Path mark, Cleanup cleanup) throws IOException {
     try (FileChannel channel = FileChannel.open(mark, WRITE)) {
       @Nullable FileLock lock = channel.tryLock();
       if (lock != null) {
-        undoing.undo(nameOf(mark));
+        cleanup.deleteResources(nameOf(mark));
         Files.deleteIfExists(mark);
       }
     } catch (NoSuchFileException e) {

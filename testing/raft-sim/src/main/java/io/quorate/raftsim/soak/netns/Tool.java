@@ -36,10 +36,10 @@ final class Tool {
     } catch (IOException e) {
       // It ended before it had read everything; its exit code shows whether that is an error.
     }
-    String said;
+    String output;
     try {
-      said =
-          CompletableFuture.supplyAsync(() -> said(process))
+      output =
+          CompletableFuture.supplyAsync(() -> output(process))
               .thenCombine(process.onExit(), (words, ended) -> words)
               .orTimeout(SECONDS_MAX, TimeUnit.SECONDS)
               .join();
@@ -48,12 +48,12 @@ final class Tool {
       throw new IOException("%s: not over after %d s".formatted(words(command), SECONDS_MAX), e);
     }
     if (process.exitValue() != 0) {
-      throw new IOException("%s: %s".formatted(words(command), said));
+      throw new IOException("%s: %s".formatted(words(command), output));
     }
-    return said;
+    return output;
   }
 
-  private static String said(Process process) {
+  private static String output(Process process) {
     try {
       return new String(process.getInputStream().readAllBytes(), US_ASCII).strip();
     } catch (IOException e) {

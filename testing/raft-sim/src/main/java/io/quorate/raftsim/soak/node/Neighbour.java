@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A second group, of this node alone, that writes much more to the shared log and is then dropped.
+ * A noisy neighbour: a second, single-node group that writes heavily to the server's shared log and is then dropped.
  */
 final class Neighbour implements StateMachine {
   private static final int GROUP = 1;
@@ -22,10 +22,10 @@ final class Neighbour implements StateMachine {
 
   private Neighbour() {}
 
-  static void comeAndGo(RaftServer server) {
+  static void writeAndDrop(RaftServer server) {
     ONE_AT_A_TIME.lock();
     try {
-      server.drop(GROUP); // Left by a process that was killed.
+      server.drop(GROUP); // Remove any leftovers from a process that was killed.
       long self = server.config().node();
       RaftNode node =
           server.join(
@@ -37,7 +37,7 @@ final class Neighbour implements StateMachine {
       node.campaign();
       node.read(() -> 0).completeOnTimeout(0, 1, TimeUnit.SECONDS).join();
       for (int i = 0; i < COMMANDS; i++) {
-        node.propose(new byte[COMMAND_BYTES]).exceptionally(noRoom -> new byte[0]).join();
+        node.propose(new byte[COMMAND_BYTES]).exceptionally(diskFull -> new byte[0]).join();
       }
       server.drop(GROUP);
     } finally {

@@ -32,10 +32,8 @@ public final class SlowDisk implements ForwardingDisk {
   }
 
   /**
-   * Delays each fsync that begins from now on. If the delay is removed, waiting fsyncs continue at
-   * once.
-   *
-   * @param by 0 for no delay
+   * Delays each fsync that starts from now on. If the delay is removed, waiting fsyncs continue immediately.
+   * @param by the delay; 0 for none
    */
   public void delay(Duration by) {
     lock.lock();
@@ -47,7 +45,9 @@ public final class SlowDisk implements ForwardingDisk {
     }
   }
 
-  /** From now on it says that it has no space left, or what it has. */
+  /**
+   * Sets whether {@link #usableBytes} reports a full disk instead of the actual free space.
+   */
   public void full(boolean value) {
     isFull = value;
   }

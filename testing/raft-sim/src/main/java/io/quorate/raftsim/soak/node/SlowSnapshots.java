@@ -14,9 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transport whose snapshots can be made to travel slowly.
- *
- * @param pauseMillis before each chunk
+ * A dynamic proxy for a transport that can slow down its snapshot transfers.
+ * @param pauseMillis the delay before each chunk is read
  */
 record SlowSnapshots(Transport transport, AtomicLong pauseMillis) implements InvocationHandler {
   Transport view() {

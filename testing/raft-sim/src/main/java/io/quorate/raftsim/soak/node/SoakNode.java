@@ -35,17 +35,16 @@ import java.util.stream.Stream;
  * The main class of a node's process.
  *
  * <pre>
- *   NODE DIRECTORY DOOR HOST:PORT VOTER,... PEER=HOST:PORT,...
+ *   NODE DIRECTORY SOCKET HOST:PORT VOTER,... PEER=HOST:PORT,...
  * </pre>
  *
  * <p>{@value #NOBODY} stands for an empty list: no voters for a node that will join the group, or
- * no peers. The process serves clients on the socket file DOOR and other nodes on HOST:PORT. It
+ * no peers. The process serves clients on the socket file SOCKET and other nodes on HOST:PORT. It
  * prints {@code ready PORT DOUBT}, where DOUBT is {@code true} if the node may have lost entries
  * that it had acknowledged. It reads commands from standard input: {@code full true|false}, {@code
  * snapshots MILLISECONDS} for {@link SlowSnapshots}, {@code neighbour} for a {@link Neighbour},
  * {@code slow MILLISECONDS} delays each fsync of the log, and {@code peers PEER=HOST:PORT,...}
- * replaces the addresses of the other nodes. When standard input ends, the parent has ended, and
- * the process exits at once, without closing anything. Exit code {@value #STOPPED}: the node has
+ * replaces the addresses of the other nodes. The end of standard input means that the parent process has exited, so this one exits immediately, without closing anything. Exit code {@value #STOPPED}: the node has
  * stopped by itself.
  *
  * @hidden
@@ -60,7 +59,9 @@ public final class SoakNode {
 
   private static final int ORPHANED = 3;
 
-  /** The backlog of connections, also while this process is paused. */
+  /**
+   * The listen backlog, which must hold the clients that connect while this process is paused.
+   */
   private static final int CLIENTS_MAX = 4096;
 
   /**
@@ -73,11 +74,13 @@ public final class SoakNode {
 
   private SoakNode() {}
 
-  /** See the class. */
+  /**
+   * Runs a node; the arguments are described in the class documentation.
+   */
   public static void main(String[] arguments) throws IOException {
     long self = Long.parseLong(arguments[0]);
     Path directory = Path.of(arguments[1]);
-    Path door = Path.of(arguments[2]);
+    Path socketPath = Path.of(arguments[2]);
     SlowDisk disk = new SlowDisk(new FileSystemDisk(directory.resolve("log")));
     GrpcTransport transport =
         new GrpcTransport(transport(self, address(arguments[3]), peers(arguments[5])));
@@ -86,7 +89,7 @@ public final class SoakNode {
     Thread.ofPlatform()
         .daemon()
         .name("soak-parent")
-        .start(() -> obey(disk, transport, snapshots, opened, door));
+        .start(() -> readCommands(disk, transport, snapshots, opened, socketPath));
 
     RaftServer server =
         RaftServer.open(ServerConfig.of(self, directory), store(), disk, snapshots.view());
@@ -95,10 +98,10 @@ public final class SoakNode {
     RaftNode node = server.join(replica(self), voters(arguments[4]), machine);
     boolean inDoubt = node.status().join().inDoubt();
     try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-      socket.bind(UnixDomainSocketAddress.of(door), CLIENTS_MAX);
+      socket.bind(UnixDomainSocketAddress.of(socketPath), CLIENTS_MAX);
       System.out.printf("ready %d %s%n", transport.port(), inDoubt);
       System.out.flush();
-      new Serving(node, machine, SoakNode::stopped).accept(socket);
+      new ClientHandler(node, machine, SoakNode::stopped).accept(socket);
     }
   }
 
@@ -133,12 +136,12 @@ public final class SoakNode {
         : Membership.of(Stream.of(list.split(",")).mapToLong(Long::parseLong).toArray());
   }
 
-  private static void obey(
+  private static void readCommands(
       SlowDisk disk,
       GrpcTransport transport,
       SlowSnapshots snapshots,
       CompletableFuture<RaftServer> server,
-      Path door) {
+      Path socketPath) {
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, US_ASCII));
     try {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
@@ -149,7 +152,7 @@ public final class SoakNode {
         } else if (line.startsWith("snapshots ")) {
           snapshots.pauseMillis().set(Long.parseLong(line.substring(10)));
         } else if (line.equals("neighbour")) {
-          Thread.startVirtualThread(() -> Neighbour.comeAndGo(server.join()));
+          Thread.startVirtualThread(() -> Neighbour.writeAndDrop(server.join()));
         } else if (line.startsWith("peers ")) {
           transport.peers(peers(line.substring(6)));
         }
@@ -157,17 +160,17 @@ public final class SoakNode {
     } catch (IOException e) {
       System.err.println("standard input: " + e);
     }
-    leave(door);
+    deleteSocket(socketPath);
     Runtime.getRuntime().halt(ORPHANED);
   }
 
   /**
    * Deletes the socket file, since the parent has ended; the last node also deletes the directory.
    */
-  private static void leave(Path door) {
+  private static void deleteSocket(Path socketPath) {
     try {
-      Files.deleteIfExists(door);
-      Files.deleteIfExists(door.getParent());
+      Files.deleteIfExists(socketPath);
+      Files.deleteIfExists(socketPath.getParent());
     } catch (IOException e) {
       // Other nodes still have their files there.
     }

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class LinkProxyTest {
-  /** How long a stalled link is listened to in vain: a lie is quicker. */
+  /**
+   * How long to wait to confirm that nothing is delivered. A working link would deliver much sooner.
+   */
   private static final int SILENT_MILLIS = 200;
 
   private ServerSocket target;
@@ -41,21 +43,21 @@ final class LinkProxyTest {
     return new Socket(InetAddress.getLoopbackAddress(), link.port());
   }
 
-  private static boolean isEnded(Socket socket) throws IOException {
+  private static boolean isDisconnected(Socket socket) throws IOException {
     try {
       return socket.getInputStream().read() < 0;
     } catch (SocketException e) {
-      return true; // Reset, which is an end too.
+      return true; // A connection reset also counts as a disconnect.
     }
   }
 
   private void requireOpen() throws IOException {
-    try (Socket near = connect();
-        Socket far = target.accept()) {
-      near.getOutputStream().write(1);
-      assertThat(far.getInputStream().read()).isEqualTo(1);
-      far.getOutputStream().write(2);
-      assertThat(near.getInputStream().read()).isEqualTo(2);
+    try (Socket client = connect();
+        Socket server = target.accept()) {
+      client.getOutputStream().write(1);
+      assertThat(server.getInputStream().read()).isEqualTo(1);
+      server.getOutputStream().write(2);
+      assertThat(client.getInputStream().read()).isEqualTo(2);
     }
   }
 
@@ -66,89 +68,89 @@ final class LinkProxyTest {
 
   @Test
   void when_one_end_closes_so_does_the_other() throws IOException {
-    try (Socket near = connect();
-        Socket far = target.accept()) {
-      far.close();
-      assertThat(isEnded(near)).isTrue();
+    try (Socket client = connect();
+        Socket server = target.accept()) {
+      server.close();
+      assertThat(isDisconnected(client)).isTrue();
     }
   }
 
   @Test
-  void a_cut_link_breaks_connections_and_takes_no_new_ones() throws IOException {
-    try (Socket near = connect();
-        Socket far = target.accept()) {
+  void a_cut_link_closes_existing_and_new_connections() throws IOException {
+    try (Socket client = connect();
+        Socket server = target.accept()) {
       link.set(LinkState.CUT);
-      assertThat(isEnded(near)).isTrue();
-      assertThat(isEnded(far)).isTrue();
+      assertThat(isDisconnected(client)).isTrue();
+      assertThat(isDisconnected(server)).isTrue();
     }
     try (Socket again = connect()) {
-      assertThat(isEnded(again)).isTrue();
+      assertThat(isDisconnected(again)).isTrue();
     }
   }
 
   @Test
-  void a_link_that_is_healed_takes_connections_again() throws IOException {
+  void a_healed_link_accepts_connections_again() throws IOException {
     link.set(LinkState.CUT);
     link.set(LinkState.OPEN);
     requireOpen();
   }
 
   @Test
-  void a_stalled_link_says_nothing_and_loses_nothing() throws IOException {
-    try (Socket near = connect();
-        Socket far = target.accept()) {
+  void a_stalled_link_holds_data_until_it_is_reopened() throws IOException {
+    try (Socket client = connect();
+        Socket server = target.accept()) {
       link.set(LinkState.STALLED);
-      near.getOutputStream().write(1);
-      far.setSoTimeout(SILENT_MILLIS);
-      assertThatThrownBy(() -> far.getInputStream().read())
+      client.getOutputStream().write(1);
+      server.setSoTimeout(SILENT_MILLIS);
+      assertThatThrownBy(() -> server.getInputStream().read())
           .isInstanceOf(SocketTimeoutException.class);
-      far.setSoTimeout(0);
+      server.setSoTimeout(0);
       link.set(LinkState.OPEN);
-      assertThat(far.getInputStream().read()).isEqualTo(1);
+      assertThat(server.getInputStream().read()).isEqualTo(1);
     }
   }
 
   @Test
-  void what_is_stalled_is_lost_when_the_link_is_cut() throws IOException {
-    try (Socket near = connect();
-        Socket far = target.accept()) {
+  void stalled_data_is_lost_when_the_link_is_cut() throws IOException {
+    try (Socket client = connect();
+        Socket server = target.accept()) {
       link.set(LinkState.STALLED);
-      near.getOutputStream().write(1);
+      client.getOutputStream().write(1);
       link.set(LinkState.CUT);
-      assertThat(isEnded(far)).isTrue();
+      assertThat(isDisconnected(server)).isTrue();
     }
   }
 
   @Test
-  void a_late_link_forwards_after_its_time_or_when_it_is_late_no_more() throws IOException {
-    try (Socket near = connect();
-        Socket far = target.accept()) {
+  void a_delayed_link_forwards_when_the_delay_elapses_or_is_removed() throws IOException {
+    try (Socket client = connect();
+        Socket server = target.accept()) {
       link.set(new LinkState.Late(Duration.ofMillis(1)));
-      near.getOutputStream().write(1);
-      assertThat(far.getInputStream().read()).isEqualTo(1);
+      client.getOutputStream().write(1);
+      assertThat(server.getInputStream().read()).isEqualTo(1);
       link.set(new LinkState.Late(Duration.ofDays(1)));
-      near.getOutputStream().write(2);
-      far.setSoTimeout(SILENT_MILLIS);
-      assertThatThrownBy(() -> far.getInputStream().read())
+      client.getOutputStream().write(2);
+      server.setSoTimeout(SILENT_MILLIS);
+      assertThatThrownBy(() -> server.getInputStream().read())
           .isInstanceOf(SocketTimeoutException.class);
-      far.setSoTimeout(0);
+      server.setSoTimeout(0);
       link.set(LinkState.OPEN);
-      assertThat(far.getInputStream().read()).isEqualTo(2);
+      assertThat(server.getInputStream().read()).isEqualTo(2);
     }
   }
 
   @Test
-  void a_node_that_comes_back_elsewhere_is_found() throws IOException {
+  void a_node_that_restarts_on_another_port_is_reachable() throws IOException {
     link.target(0);
-    try (Socket near = connect()) {
-      assertThat(isEnded(near)).isTrue();
+    try (Socket client = connect()) {
+      assertThat(isDisconnected(client)).isTrue();
     }
     try (ServerSocket moved = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       link.target(moved.getLocalPort());
-      try (Socket near = connect();
-          Socket far = moved.accept()) {
-        near.getOutputStream().write(1);
-        assertThat(far.getInputStream().read()).isEqualTo(1);
+      try (Socket client = connect();
+          Socket server = moved.accept()) {
+        client.getOutputStream().write(1);
+        assertThat(server.getInputStream().read()).isEqualTo(1);
       }
     }
   }
@@ -168,33 +170,33 @@ final class LinkProxyTest {
       links.listens(1, first.getLocalPort());
       links.listens(2, second.getLocalPort());
       links.set(List.of(new Link(1, 2)), LinkState.CUT);
-      try (Socket near = connect(links, 1, 2)) {
-        assertThat(isEnded(near)).isTrue();
+      try (Socket client = connect(links, 1, 2)) {
+        assertThat(isDisconnected(client)).isTrue();
       }
-      try (Socket near = connect(links, 2, 1);
-          Socket far = first.accept()) {
-        near.getOutputStream().write(1);
-        assertThat(far.getInputStream().read()).isEqualTo(1);
+      try (Socket client = connect(links, 2, 1);
+          Socket server = first.accept()) {
+        client.getOutputStream().write(1);
+        assertThat(server.getInputStream().read()).isEqualTo(1);
       }
     }
   }
 
   @Test
-  void a_node_that_is_added_finds_those_that_listen_already() throws IOException {
+  void an_added_node_can_reach_existing_nodes() throws IOException {
     try (Links links = new ProxyLinks()) {
       links.add(1);
       links.listens(1, target.getLocalPort());
       links.add(2);
-      try (Socket near = connect(links, 2, 1);
-          Socket far = target.accept()) {
-        near.getOutputStream().write(1);
-        assertThat(far.getInputStream().read()).isEqualTo(1);
+      try (Socket client = connect(links, 2, 1);
+          Socket server = target.accept()) {
+        client.getOutputStream().write(1);
+        assertThat(server.getInputStream().read()).isEqualTo(1);
       }
     }
   }
 
   @Test
-  void a_node_that_is_removed_is_no_peer_any_more() throws IOException {
+  void a_removed_node_is_no_longer_a_peer() throws IOException {
     try (Links links = new ProxyLinks()) {
       for (long node = 1; node <= 3; node++) {
         links.add(node);

@@ -18,20 +18,24 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two nodes with a connection between them, and what becomes of it. */
+/**
+ * Tests packet loss, isolation and cleanup with two nodes in real network namespaces.
+ */
 @Tag("long")
 final class NamespaceLinksTest {
-  /** How long a cut link is listened to in vain: a lie is quicker. */
+  /**
+   * How long to wait to confirm that nothing is delivered. A working link would deliver much sooner.
+   */
   private static final int SILENT_MILLIS = 200;
 
-  private static final int PATIENT_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   private NamespaceLinks links;
   private final List<Process> callers = new ArrayList<>();
 
   @BeforeEach
   void join() throws IOException {
-    Namespaces.assumeThatTheyCanBeMade();
+    Namespaces.assumeAvailable();
     links = NamespaceLinks.make();
     links.add(1);
     links.add(2);
@@ -48,16 +52,16 @@ final class NamespaceLinksTest {
   private BufferedReader caller(long node, long other) throws IOException {
     List<String> command = new ArrayList<>(links.at(node));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Caller.class.getName()));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), EchoProcess.class.getName()));
     command.add(links.bind(node).host());
     command.add(Integer.toString(links.bind(node).port()));
     command.add(requireNonNull(links.peers(node).get(other)).host());
     Process caller =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     callers.add(caller);
-    BufferedReader says = caller.inputReader(US_ASCII);
-    assertThat(says.readLine()).isEqualTo("ready");
-    return says;
+    BufferedReader output = caller.inputReader(US_ASCII);
+    assertThat(output.readLine()).isEqualTo("ready");
+    return output;
   }
 
   private void call(int millis) throws IOException {
@@ -66,10 +70,10 @@ final class NamespaceLinksTest {
     line.flush();
   }
 
-  private void cutAndOpened(Link link) throws IOException {
+  private void assertConnectionSurvivesCut(Link link) throws IOException {
     BufferedReader one = caller(1, 2);
     var unused = caller(2, 1);
-    call(PATIENT_MILLIS);
+    call(TIMEOUT_MILLIS);
     assertThat(one.readLine()).isEqualTo("heard");
 
     links.set(List.of(link), LinkState.CUT);
@@ -77,18 +81,18 @@ final class NamespaceLinksTest {
     assertThat(one.readLine()).isEqualTo("silent");
 
     links.open();
-    call(PATIENT_MILLIS);
+    call(TIMEOUT_MILLIS);
     assertThat(one.readLine()).isEqualTo("heard");
   }
 
   @Test
-  void a_call_that_is_lost_arrives_later_over_the_same_connection() throws IOException {
-    cutAndOpened(new Link(1, 2));
+  void a_dropped_request_is_retransmitted_on_the_same_connection() throws IOException {
+    assertConnectionSurvivesCut(new Link(1, 2));
   }
 
   @Test
-  void an_answer_that_is_lost_arrives_later_over_the_same_connection() throws IOException {
-    cutAndOpened(new Link(2, 1));
+  void a_dropped_response_is_retransmitted_on_the_same_connection() throws IOException {
+    assertConnectionSurvivesCut(new Link(2, 1));
   }
 
   @Test
@@ -101,7 +105,7 @@ final class NamespaceLinksTest {
   }
 
   @Test
-  void nothing_is_left_of_nodes_that_are_removed_and_links_that_are_closed() throws IOException {
+  void removing_a_node_and_closing_the_network_delete_the_namespaces() throws IOException {
     String second = links.at(2).getLast();
     assertThat(Tool.run("ip", "netns", "list")).contains(second);
     links.remove(2);
@@ -113,7 +117,7 @@ final class NamespaceLinksTest {
   }
 
   @Test
-  void packets_are_never_late() {
+  void delayed_links_are_not_supported() {
     assertThat(links.canBeLate()).isFalse();
     assertThatThrownBy(
             () -> links.set(List.of(new Link(1, 2)), new LinkState.Late(Duration.ofMillis(1))))

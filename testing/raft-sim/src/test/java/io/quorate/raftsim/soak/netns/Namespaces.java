@@ -4,14 +4,16 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 
-/** Whether this machine can do what tests of namespaces need. */
+/**
+ * A JUnit assumption for tests that need network namespaces.
+ */
 public final class Namespaces {
   private Namespaces() {}
 
   /**
-   * Skips the test that asks where there is no root, no {@code ip}, no {@code nft} or no bridge.
+   * Skips the calling test unless root privileges, {@code ip}, {@code nft} and bridges are available.
    */
-  public static void assumeThatTheyCanBeMade() {
+  public static void assumeAvailable() {
     String why = "";
     try {
       NamespaceLinks.make().close();

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class RunMarkTest {
   @TempDir Path folder;
 
-  /** Another run: marks the folder, says its name, and stays until it is killed. */
+  /**
+   * A process that simulates another run: it takes a lock file, prints its name, and waits to be killed.
+   */
   static final class OtherRun {
     private OtherRun() {}
 
@@ -37,7 +39,7 @@ final class RunMarkTest {
   }
 
   @Test
-  void what_a_run_has_made_is_undone_once_it_is_dead_and_not_before() throws Exception {
+  void a_run_is_cleaned_up_only_after_its_process_has_exited() throws Exception {
     Process other =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -47,8 +49,8 @@ final class RunMarkTest {
                 folder.toString())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
-    try (BufferedReader says = other.inputReader(US_ASCII)) {
-      String name = says.readLine();
+    try (BufferedReader output = other.inputReader(US_ASCII)) {
+      String name = output.readLine();
       assertThat(name).startsWith("quorate-soak-" + other.pid() + "-");
       assertThat(swept()).isEmpty();
       other.destroyForcibly().waitFor();
@@ -60,7 +62,7 @@ final class RunMarkTest {
   }
 
   @Test
-  void what_others_have_made_is_left_alone() throws IOException {
+  void unrelated_files_are_not_deleted() throws IOException {
     Files.createFile(folder.resolve("quorate-soak-mine.lock"));
     Files.createFile(folder.resolve("other-1-00000000.lock"));
     assertThat(swept()).isEmpty();
@@ -68,7 +70,7 @@ final class RunMarkTest {
   }
 
   @Test
-  void a_run_does_not_take_itself_for_dead() throws IOException {
+  void a_run_does_not_clean_up_its_own_resources() throws IOException {
     try (RunMark mark = RunMark.make(folder)) {
       assertThat(swept()).isEmpty();
       assertThat(folder.resolve(mark.name() + ".lock")).exists();

@@ -23,7 +23,7 @@ final class KeyMachineTest {
   }
 
   @Test
-  void a_put_raises_the_version() {
+  void a_put_increments_the_version() {
     assertThat(machine.read(7)).isEqualTo("0 - false");
     assertThat(apply("put 7 11")).isEqualTo("1 11 true");
     assertThat(apply("put 7 12")).isEqualTo("2 12 true");
@@ -31,7 +31,7 @@ final class KeyMachineTest {
   }
 
   @Test
-  void a_cas_writes_only_over_what_it_expects() {
+  void a_cas_writes_only_if_the_expected_value_matches() {
     assertThat(apply("cas 7 5 11")).isEqualTo("0 - false");
     assertThat(apply("cas 7 - 11")).isEqualTo("1 11 true");
     assertThat(apply("cas 7 - 12")).isEqualTo("1 11 false");
@@ -39,14 +39,14 @@ final class KeyMachineTest {
   }
 
   @Test
-  void nonsense_is_answered_and_changes_nothing() {
+  void a_malformed_command_returns_an_error_and_changes_no_register() {
     assertThat(apply("put x 1")).isEqualTo("makes no sense");
     assertThat(apply("put")).isEqualTo("makes no sense");
     assertThat(machine.read(1)).isEqualTo("0 - false");
   }
 
   @Test
-  void the_digest_is_of_all_commands_in_their_order() {
+  void the_digest_depends_on_the_order_of_commands() {
     KeyMachine other = new KeyMachine();
     apply(machine, 1, "put 1 1");
     apply(machine, 2, "put 2 2");
@@ -57,7 +57,7 @@ final class KeyMachineTest {
   }
 
   @Test
-  void a_restored_machine_goes_on_as_the_one_it_was_taken_of() throws IOException {
+  void a_restored_machine_behaves_like_the_original() throws IOException {
     apply("put 1 1");
     apply("cas 2 - 5");
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

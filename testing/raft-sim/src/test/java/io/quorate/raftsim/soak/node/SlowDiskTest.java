@@ -17,7 +17,7 @@ final class SlowDiskTest {
   @TempDir Path directory;
 
   @Test
-  void a_force_waits_while_the_disk_is_slow_and_goes_on_when_it_is_not() throws Exception {
+  void an_fsync_blocks_until_the_delay_is_removed() throws Exception {
     SlowDisk disk = new SlowDisk(new FileSystemDisk(directory));
     try (DiskFile file = disk.create("a")) {
       disk.delay(Duration.ofDays(1));
@@ -32,7 +32,7 @@ final class SlowDiskTest {
   }
 
   @Test
-  void what_a_slow_disk_is_given_it_holds() throws IOException {
+  void a_slow_disk_still_stores_written_data() throws IOException {
     SlowDisk disk = new SlowDisk(new FileSystemDisk(directory));
     disk.delay(Duration.ofMillis(1));
     try (DiskFile file = disk.create("a")) {

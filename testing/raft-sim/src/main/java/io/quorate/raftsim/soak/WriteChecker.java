@@ -7,15 +7,11 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Checks the clients' answers for lost and repeated writes, independently of the check of the
- * history. Every write increments the version of its key, so each version belongs to one write.
- * Each of these is a finding: two acknowledged writes with the same version, a version with two
- * values, a refused value that is read, and a final version that the acknowledged and unknown
- * writes do not explain.
- *
+ * Checks the responses that clients receive for lost and duplicated writes, independently of the linearizability check. Every write increments the version of its key, so each version belongs to one write. The following are reported as errors: two acknowledged writes with the same version, a version with two values, a read of a rejected value, and a final version that the acknowledged and indeterminate writes do not explain.
+ * 
  * <p>Thread-safe.
  */
-final class Accounts {
+final class WriteChecker {
   private static final class Key {
     final Map<Long, Long> values = new HashMap<>();
     final Set<Long> acknowledged = new HashSet<>();
@@ -28,14 +24,14 @@ final class Accounts {
   private final Map<Integer, Key> keys = new HashMap<>();
   private final Findings findings;
 
-  Accounts(Findings findings) {
+  WriteChecker(Findings findings) {
     this.findings = findings;
   }
 
-  private void on(int key, java.util.function.Consumer<Key> act) {
+  private void withKey(int key, java.util.function.Consumer<Key> action) {
     lock.lock();
     try {
-      act.accept(keys.computeIfAbsent(key, number -> new Key()));
+      action.accept(keys.computeIfAbsent(key, number -> new Key()));
     } finally {
       lock.unlock();
     }
@@ -43,58 +39,58 @@ final class Accounts {
 
   /** A write of {@code value} was acknowledged. */
   void wrote(int key, long version, long value) {
-    on(
+    withKey(
         key,
-        books -> {
-          if (!books.acknowledged.add(version)) {
+        state -> {
+          if (!state.acknowledged.add(version)) {
             findings.add("k%d: two acknowledged writes made version %d".formatted(key, version));
           }
-          see(key, books, version, value);
+          see(key, state, version, value);
         });
   }
 
   /** A write of {@code value} was refused: it must never be read. */
   void refused(int key, long value) {
-    on(key, books -> books.refused.add(value));
+    withKey(key, state -> state.refused.add(value));
   }
 
   /** The outcome of a write is unknown. */
   void unknown(int key) {
-    on(key, books -> books.unknown++);
+    withKey(key, state -> state.unknown++);
   }
 
   /** A client has read this version and value. */
   void saw(int key, long version, long value) {
-    on(key, books -> see(key, books, version, value));
+    withKey(key, state -> see(key, state, version, value));
   }
 
-  private void see(int key, Key books, long version, long value) {
-    Long other = books.values.putIfAbsent(version, value);
+  private void see(int key, Key state, long version, long value) {
+    Long other = state.values.putIfAbsent(version, value);
     if (other != null && other != value) {
       findings.add("k%d: version %d is %d and %d".formatted(key, version, other, value));
     }
-    books.highest = Math.max(books.highest, version);
+    state.highest = Math.max(state.highest, version);
   }
 
   /** Checks the final version of a key; 0 for one that was never written. */
-  void settle(int key, long version) {
-    on(
+  void checkFinalVersion(int key, long version) {
+    withKey(
         key,
-        books -> {
-          if (books.highest > version) {
+        state -> {
+          if (state.highest > version) {
             findings.add(
                 "k%d: version %d was acknowledged or shown, and %d is the last"
-                    .formatted(key, books.highest, version));
+                    .formatted(key, state.highest, version));
           }
-          long unexplained = version - books.acknowledged.size();
-          if (unexplained > books.unknown) {
+          long unexplained = version - state.acknowledged.size();
+          if (unexplained > state.unknown) {
             findings.add(
                 "k%d: %d writes applied; %d acknowledged and %d unknown do not explain them"
-                    .formatted(key, version, books.acknowledged.size(), books.unknown));
+                    .formatted(key, version, state.acknowledged.size(), state.unknown));
           }
-          books.values.forEach(
+          state.values.forEach(
               (seen, value) -> {
-                if (books.refused.contains(value)) {
+                if (state.refused.contains(value)) {
                   findings.add("k%d: value %d was refused, and applied".formatted(key, value));
                 }
               });
@@ -105,7 +101,7 @@ final class Accounts {
   long acknowledged() {
     lock.lock();
     try {
-      return keys.values().stream().mapToLong(books -> books.acknowledged.size()).sum();
+      return keys.values().stream().mapToLong(state -> state.acknowledged.size()).sum();
     } finally {
       lock.unlock();
     }

@@ -8,15 +8,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The member that a state machine sees, from one start of its node to the next crash. */
-final class OwnMember implements SimMember {
+/**
+ * The {@link SimMember} that is given to a state machine. It is valid from one start of its node until the next crash.
+ */
+final class LocalMember implements SimMember {
   private final SimNode node;
   private final World world;
   private final SimClock clock;
-  private final SimLane apply;
+  private final SimThread apply;
   private final List<Consumer<RoleChange>> listeners = new ArrayList<>();
 
-  OwnMember(SimNode node, World world, SimClock clock, SimLane apply) {
+  LocalMember(SimNode node, World world, SimClock clock, SimThread apply) {
     this.node = node;
     this.world = world;
     this.clock = clock;

@@ -6,10 +6,9 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 
 /**
- * The configuration of a seed's nodes, with small windows and limits, so that each limit is
- * reached.
+ * Generates random node configurations from the seed. Windows and limits are small, so that a short run reaches each of them.
  */
-final class Shape {
+final class RandomConfig {
   private static final double DRIFT_MAX = 0.05;
 
   private final SplittableRandom random;
@@ -18,11 +17,11 @@ final class Shape {
   private final boolean leases;
   private final boolean priorities;
 
-  Shape(SplittableRandom random) {
+  RandomConfig(SplittableRandom random) {
     this.random = random;
     electionNanos = 30_000_000 + random.nextLong(100_000_000);
-    // Half of all groups have the longest allowed heartbeat interval: a deposed leader notices last
-    // there.
+    // At least half of all groups use the longest allowed heartbeat interval, which maximizes the
+    // time that a deposed leader takes to detect its successor.
     heartbeatNanos = electionNanos / (3 + (random.nextBoolean() ? 0 : random.nextInt(8)));
     leases = random.nextInt(3) == 0;
     priorities = random.nextInt(4) == 0;
@@ -32,7 +31,9 @@ final class Shape {
     return electionNanos;
   }
 
-  /** The largest clock drift: the bound that leases need, or more if they are off. */
+  /**
+   * Returns the maximum clock drift to inject: the bound that leader leases rely on, or much more if they are disabled.
+   */
   double driftMax() {
     return leases ? DRIFT_MAX : 2;
   }

@@ -17,22 +17,22 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls every node ten times a second, for its role and its state machine's digest.
- *
- * <p>Two leaders in one term, and two digests at one index, are findings.
+ * Polls every node ten times a second for its role and the digest of its state machine.
+ * 
+ * <p>Reports an error if two nodes lead the same term, or have different digests at the same index.
  */
-final class Watch implements AutoCloseable {
+final class ClusterMonitor implements AutoCloseable {
   private static final int EVERY_MILLIS = 100;
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private record Seen(
       boolean leads, long term, long leader, long index, String digest, long askedNanos) {}
 
-  private final ClientEndpoints doors;
+  private final ClientEndpoints endpoints;
   private final Ticker ticker;
   private final Findings findings;
   private final Map<Long, Seen> latest = new ConcurrentHashMap<>();
-  private final CountDownLatch over = new CountDownLatch(1);
+  private final CountDownLatch closed = new CountDownLatch(1);
   private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -48,8 +48,8 @@ final class Watch implements AutoCloseable {
    */
   private final Map<Path, int[]> snapshots = new HashMap<>();
 
-  Watch(ClientEndpoints doors, Ticker ticker, Findings findings) {
-    this.doors = doors;
+  ClusterMonitor(ClientEndpoints endpoints, Ticker ticker, Findings findings) {
+    this.endpoints = endpoints;
     this.ticker = ticker;
     this.findings = findings;
   }
@@ -57,25 +57,25 @@ final class Watch implements AutoCloseable {
   /** Polls a node from now on, until it is removed. */
   void follow(long node) {
     threads.removeIf(thread -> !thread.isAlive());
-    threads.add(Thread.ofVirtual().start(() -> look(node)));
+    threads.add(Thread.ofVirtual().start(() -> poll(node)));
   }
 
-  private void look(long node) {
+  private void poll(long node) {
     NodeConnection connection = null;
     Path connectedTo = null;
     try {
-      while (!over.await(EVERY_MILLIS, TimeUnit.MILLISECONDS) && doors.numbers().contains(node)) {
-        Path door = doors.door(node);
-        if (door == null) {
+      while (!closed.await(EVERY_MILLIS, TimeUnit.MILLISECONDS) && endpoints.nodeIds().contains(node)) {
+        Path socketPath = endpoints.socketPath(node);
+        if (socketPath == null) {
           continue; // It is down: try again later.
         }
         try {
-          if (connection == null || !door.equals(connectedTo)) {
-            connection = replaced(connection, door);
-            connectedTo = door;
+          if (connection == null || !socketPath.equals(connectedTo)) {
+            connection = reconnect(connection, socketPath);
+            connectedTo = socketPath;
           }
           long asked = ticker.nanos();
-          saw(node, door, connection.ask("state"), asked);
+          recordState(node, socketPath, connection.ask("state"), asked);
         } catch (IOException e) {
           connectedTo = null; // It has just ended, or is paused: try again later.
         }
@@ -92,15 +92,15 @@ final class Watch implements AutoCloseable {
     }
   }
 
-  private static NodeConnection replaced(@Nullable NodeConnection old, Path door)
+  private static NodeConnection reconnect(@Nullable NodeConnection old, Path socketPath)
       throws IOException {
     if (old != null) {
       old.close();
     }
-    return new NodeConnection(door, PATIENCE);
+    return new NodeConnection(socketPath, TIMEOUT);
   }
 
-  private void saw(long node, Path door, String[] words, long asked) {
+  private void recordState(long node, Path socketPath, String[] words, long asked) {
     Seen seen =
         new Seen(
             words[1].equals("LEADER"),
@@ -112,7 +112,7 @@ final class Watch implements AutoCloseable {
     latest.put(node, seen);
     lock.lock();
     try {
-      snapshots.put(door, new int[] {Integer.parseInt(words[6]), Integer.parseInt(words[7])});
+      snapshots.put(socketPath, new int[] {Integer.parseInt(words[6]), Integer.parseInt(words[7])});
       if (seen.leads) {
         Long other = leaders.putIfAbsent(seen.term, node);
         if (other != null && other != node) {
@@ -169,21 +169,21 @@ final class Watch implements AutoCloseable {
   }
 
   /** Waits until all nodes have the same index and digest; returns false on a time-out. */
-  boolean isSettledWithin(Duration patience) throws InterruptedException {
+  boolean awaitConvergence(Duration timeout) throws InterruptedException {
     long began = ticker.nanos();
-    while (ticker.nanos() - began < patience.toNanos()) {
-      if (isSettledSince(began)) {
+    while (ticker.nanos() - began < timeout.toNanos()) {
+      if (hasConvergedSince(began)) {
         return true;
       }
-      if (over.await(EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (closed.await(EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
         return false;
       }
     }
     return false;
   }
 
-  private boolean isSettledSince(long nanos) {
-    Collection<Long> nodes = doors.numbers();
+  private boolean hasConvergedSince(long nanos) {
+    Collection<Long> nodes = endpoints.nodeIds();
     return latest.keySet().equals(Set.copyOf(nodes))
         && latest.values().stream().allMatch(seen -> seen.askedNanos - nanos > 0)
         && latest.values().stream().mapToLong(Seen::index).distinct().count() == 1
@@ -203,7 +203,7 @@ final class Watch implements AutoCloseable {
 
   @Override
   public void close() {
-    over.countDown();
+    closed.countDown();
     threads.forEach(Thread::interrupt);
   }
 }

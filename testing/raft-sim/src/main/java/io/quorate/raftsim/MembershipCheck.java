@@ -7,12 +7,16 @@ import io.quorate.raftsim.node.SimNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the membership of a group at rest. */
-final class Members {
-  private Members() {}
+/**
+ * Checks that the membership has converged after all faults have ended.
+ */
+final class MembershipCheck {
+  private MembershipCheck() {}
 
-  /** What is not as it must be without faults; null if there is nothing. */
-  static @Nullable String unrest(List<SimNode> nodes, Membership members, DiskLosses losses) {
+  /**
+   * Describes why the membership has not converged yet, or returns null if it has.
+   */
+  static @Nullable String convergenceProblem(List<SimNode> nodes, Membership members, DiskLosses losses) {
     if (members.isJoint()) {
       return "the group is still in joint consensus: " + members;
     }
@@ -30,16 +34,18 @@ final class Members {
       if (member && !members.voters().contains(node.id()) && losses.isAwaited(node.id())) {
         return "node %d lost its disk and is not a voter again: %s".formatted(node.id(), members);
       }
-      String unknown = members.voters().contains(node.id()) ? unknown(nodes, members, node) : null;
-      if (unknown != null) {
-        return unknown;
+      String unrecordedStart = members.voters().contains(node.id()) ? unrecordedStart(nodes, members, node) : null;
+      if (unrecordedStart != null) {
+        return unrecordedStart;
       }
     }
     return null;
   }
 
-  /** All voters must know the last start of each, or a loss of its disk could go unnoticed. */
-  private static @Nullable String unknown(List<SimNode> nodes, Membership members, SimNode node) {
+  /**
+   * Reports a voter that has not recorded the latest start of the given node, or returns null if all have. Without that record, a later loss of the node's disk could go undetected.
+   */
+  private static @Nullable String unrecordedStart(List<SimNode> nodes, Membership members, SimNode node) {
     long boot = node.promised().starts().own().getLast();
     for (SimNode other : nodes) {
       Starts.Known known = other.promised().starts().others().get(node.id());

@@ -8,33 +8,33 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * A simulated thread: runs tasks one at a time, in order, with delays between turns; none while the
- * node is paused or down.
+ * A simulated thread. It runs its tasks in order, in batches called turns, with a scheduling delay before each turn. No task runs while the thread is paused or blocked, or after its node has crashed.
  */
-final class SimLane implements Executor {
+final class SimThread implements Executor {
   private final World world;
   private final LongSupplier delayNanos;
-  private final IntSupplier tasksATurn;
+  private final IntSupplier tasksPerTurn;
   private final Consumer turn;
   private final Deque<Runnable> tasks = new ArrayDeque<>();
-  private boolean armed;
+  private boolean scheduled;
   private boolean paused;
   private boolean dead;
   private long blockedUntil;
 
   /** Runs the tasks of a turn. */
   interface Consumer {
-    /** Runs a task. */
     void task(Runnable task);
 
-    /** A turn has ended. */
+    /**
+     * Called after the last task of a turn.
+     */
     void endTurn();
   }
 
-  SimLane(World world, LongSupplier delayNanos, IntSupplier tasksATurn, Consumer turn) {
+  SimThread(World world, LongSupplier delayNanos, IntSupplier tasksPerTurn, Consumer turn) {
     this.world = world;
     this.delayNanos = delayNanos;
-    this.tasksATurn = tasksATurn;
+    this.tasksPerTurn = tasksPerTurn;
     this.turn = turn;
   }
 
@@ -42,35 +42,35 @@ final class SimLane implements Executor {
   public void execute(Runnable task) {
     if (!dead) {
       tasks.add(task);
-      arm();
+      scheduleTurn();
     }
   }
 
-  private void arm() {
-    if (!armed && !paused && !tasks.isEmpty()) {
-      armed = true;
+  private void scheduleTurn() {
+    if (!scheduled && !paused && !tasks.isEmpty()) {
+      scheduled = true;
       world.after(delayNanos.getAsLong(), this::run);
     }
   }
 
   private void run() {
-    armed = false;
+    scheduled = false;
     if (dead || paused || world.nowNanos() < blockedUntil) {
       return;
     }
-    int many = tasksATurn.getAsInt();
-    for (int i = 0; i < many && !tasks.isEmpty() && !dead; i++) {
+    int count = tasksPerTurn.getAsInt();
+    for (int i = 0; i < count && !tasks.isEmpty() && !dead; i++) {
       turn.task(tasks.remove());
     }
     if (!dead) {
       turn.endTurn();
     }
-    arm();
+    scheduleTurn();
   }
 
   void block(long nanos) {
     blockedUntil = world.nowNanos() + nanos;
-    world.after(nanos, this::arm);
+    world.after(nanos, this::scheduleTurn);
   }
 
   void pause() {
@@ -79,7 +79,7 @@ final class SimLane implements Executor {
 
   void resume() {
     paused = false;
-    arm();
+    scheduleTurn();
   }
 
   void die() {

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Serves clients: one line per request and answer, with a virtual thread for each connection.
+ * Serves clients: one line per request and response, with a virtual thread for each connection.
  *
  * <pre>
  *   put KEY VALUE | cas KEY EXPECTED VALUE | get KEY
@@ -43,8 +43,8 @@ import java.util.stream.LongStream;
  *     unknown WHY
  * </pre>
  */
-final class Serving {
-  private static final int PATIENCE_SECONDS = 30;
+final class ClientHandler {
+  private static final int TIMEOUT_SECONDS = 30;
 
   private final RaftNode node;
   private final KeyMachine machine;
@@ -55,7 +55,7 @@ final class Serving {
    *
    * @param stopped called when the node has stopped by itself
    */
-  Serving(RaftNode node, KeyMachine machine, Consumer<Throwable> stopped) {
+  ClientHandler(RaftNode node, KeyMachine machine, Consumer<Throwable> stopped) {
     this.node = node;
     this.machine = machine;
     this.stopped = stopped;
@@ -76,17 +76,17 @@ final class Serving {
           new BufferedReader(new InputStreamReader(Channels.newInputStream(client), US_ASCII));
       OutputStream out = Channels.newOutputStream(client);
       for (String line = in.readLine(); line != null; line = in.readLine()) {
-        out.write((answer(line) + "\n").getBytes(US_ASCII));
+        out.write((response(line) + "\n").getBytes(US_ASCII));
       }
     } catch (IOException e) {
       // The client has disconnected; its last request may still be carried out.
     }
   }
 
-  private String answer(String line) {
+  private String response(String line) {
     return switch (line.substring(0, (line + " ").indexOf(' '))) {
       case "state" -> state();
-      case "members" -> awaited(node.status().thenApply(Serving::members));
+      case "members" -> awaited(node.status().thenApply(ClientHandler::members));
       case "join" -> changed(new MembershipChange.Join(number(line)));
       case "remove" -> changed(new MembershipChange.Remove(number(line)));
       case "get" -> done(node.read(() -> machine.read((int) number(line))));
@@ -136,9 +136,9 @@ final class Serving {
     return awaited(result.thenApply(words -> "done " + words));
   }
 
-  private String awaited(CompletableFuture<String> answer) {
+  private String awaited(CompletableFuture<String> response) {
     try {
-      return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return response.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       return "unknown no answer yet";
     } catch (InterruptedException e) {

@@ -4,11 +4,12 @@ import io.quorate.raftsim.disk.NodeDisk;
 import io.quorate.raftsim.disk.StoredLog;
 import java.io.IOException;
 
-/** Reads the log of a node that starts from its disk. */
-final class Found {
-  private Found() {}
+/**
+ * Reads the log that a node has recovered from its disk at startup.
+ */
+final class RecoveredLog {
+  private RecoveredLog() {}
 
-  /** The entries. */
   static StoredLog entries(NodeDisk.Opened opened) throws IOException {
     StoredLog found = new StoredLog();
     long base = opened.restored().log().baseIndex();
