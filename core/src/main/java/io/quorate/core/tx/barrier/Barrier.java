@@ -58,7 +58,9 @@ public final class Barrier {
   private static final Retry RETRY =
       Retry.exponential(Duration.ofMillis(2), Duration.ofMillis(200)).attempts(12);
 
-  /** A single lock wait takes 50 s by default on MySQL, and the coordinator retries anyway. */
+  /**
+   * How long lock timeouts are retried. A single lock wait takes 50 s by default on MySQL, and the coordinator retries the call anyway.
+   */
   private static final Duration BLOCKED_MAX = Duration.ofSeconds(30);
 
   private final String table;
@@ -170,13 +172,14 @@ public final class Barrier {
     }
     Savepoint before = connection.setSavepoint();
     try {
-      return decide(connection, ref, encode, decode, work, /* isAlone= */ false);
+      return decide(connection, ref, encode, decode, work, /* ownsTransaction= */ false);
     } catch (Throwable e) {
       try {
         connection.rollback(before);
       } catch (Throwable lost) {
-        // The database has rolled all of it back, or the connection is gone. What the work did
-        // after that must not stay behind for the caller to commit.
+        // The savepoint is gone: the database has rolled back the whole transaction, or the
+        // connection is lost. Roll back again, so that the caller cannot commit statements that
+        // the work ran afterwards, without the barrier's row.
         rollBack(connection, e);
         e.addSuppressed(lost);
       }
@@ -210,13 +213,13 @@ public final class Barrier {
         return executeOnce(dataSource, ref, work);
       } catch (SQLException failure) {
         SqlFailures kind = SqlFailures.of(failure);
-        boolean again =
+        boolean isRetryable =
             kind == SqlFailures.CONTENTION
                 || (kind == SqlFailures.BLOCKED
                     && Ticker.system().nanos() - startNanos < BLOCKED_MAX.toNanos())
                 || kind == SqlFailures.DUPLICATE
                 || SqlFailures.isReadOnly(failure);
-        if (!again || !RETRY.allowsAfter(attempt)) {
+        if (!isRetryable || !RETRY.allowsAfter(attempt)) {
           return new Verdict.Unknown("not done: " + failure.getMessage());
         }
         try {
@@ -235,15 +238,15 @@ public final class Barrier {
     try (Connection connection = dataSource.getConnection()) {
       boolean autoCommit = connection.getAutoCommit();
       try {
-        if (work instanceof SqlChanges changes && rows.isAllAtOnce(ref)) {
-          Optional<Verdict> done = commitAll(connection, ref, changes);
+        if (work instanceof SqlChanges changes && rows.supportsSingleRoundTrip(ref)) {
+          Optional<Verdict> done = commitInOneRoundTrip(connection, ref, changes);
           if (done.isPresent()) {
             return done.get();
           }
         }
         connection.setAutoCommit(false);
         SqlWork<byte[]> bound = SpringBinding.around(dataSource, work);
-        return commit(connection, ref, decideAlone(connection, ref, bound));
+        return commit(connection, ref, decideInOwnTransaction(connection, ref, bound));
       } catch (Throwable e) {
         rollBack(connection, e);
         if (e instanceof SQLException failure) {
@@ -257,30 +260,31 @@ public final class Barrier {
   }
 
   /**
-   * Empty: something failed and was rolled back; doing it again step by step shows the cause. Needs
-   * autocommit on, because the message holds its own BEGIN: one by the driver would cost another
-   * packet.
+   * Attempts the PostgreSQL fast path. It runs with autocommit on, because the message contains its own BEGIN where it needs one, and a BEGIN from the driver would cost another packet.
+   * @return the verdict, or empty if a statement failed and was rolled back; the caller then repeats the statements one at a time to find the cause
    */
-  private Optional<Verdict> commitAll(Connection connection, BranchRef ref, SqlChanges work)
+  private Optional<Verdict> commitInOneRoundTrip(Connection connection, BranchRef ref, SqlChanges work)
       throws SQLException {
     connection.setAutoCommit(true);
     try {
-      rows.commitAll(connection, ref, work);
+      rows.commitInOneRoundTrip(connection, ref, work);
       return Optional.of(new Verdict.Ok(work.answer()));
     } catch (SQLException failure) {
       rollBack(connection, failure);
-      // Should it have committed all the same, the branch's row says so.
+      // Falling back is safe even if the transaction did commit: it would find the branch's row.
       return SqlFailures.of(failure) == SqlFailures.CONNECTION && !SqlFailures.isReadOnly(failure)
-          ? Optional.of(unanswered(failure))
+          ? Optional.of(unknownCommitOutcome(failure))
           : Optional.empty();
     }
   }
 
-  private static Verdict unanswered(SQLException failure) {
+  private static Verdict unknownCommitOutcome(SQLException failure) {
     return new Verdict.Unknown("COMMIT got no answer: " + failure.getMessage());
   }
 
-  /** Keeps the answer of work that ran, and commits both; with PostgreSQL in one message. */
+  /**
+   * Stores the result if the work ran, and commits. On PostgreSQL both take one round trip.
+   */
   private Verdict commit(Connection connection, BranchRef ref, BarrierResult<byte[]> result)
       throws SQLException {
     boolean isOneMessage = dialect == BarrierDialect.POSTGRESQL;
@@ -297,29 +301,34 @@ public final class Barrier {
       if (SqlFailures.commitWasRefused(failure)) {
         throw failure;
       }
-      // Where it failed before the COMMIT, returning the connection to the pool must not commit.
+      // If the failure came before the COMMIT, the transaction is still open, and restoring
+      // autocommit would commit it.
       rollBack(connection, failure);
-      return unanswered(failure);
+      return unknownCommitOutcome(failure);
     }
     return result.toVerdict(Function.identity());
   }
 
-  /** Nothing else is in the transaction: a refusal rolls it back, and begins another. */
-  private BarrierResult<byte[]> decideAlone(
+  /**
+   * Runs {@link #decide} in a transaction that the barrier owns. No savepoint is needed: a refusal rolls back the whole transaction, and a refused try is then recorded in a new one.
+   */
+  private BarrierResult<byte[]> decideInOwnTransaction(
       Connection connection, BranchRef ref, SqlWork<byte[]> work) throws SQLException {
     Function<byte[], byte[]> same = Function.identity();
     try {
-      return decide(connection, ref, same, same, work, /* isAlone= */ true);
+      return decide(connection, ref, same, same, work, /* ownsTransaction= */ true);
     } catch (Refusal refusal) {
       connection.rollback();
       return ref.phase() == Phase.TRY
-          ? remember(connection, ref, refusal.reason())
+          ? recordRefusal(connection, ref, refusal.reason())
           : new BarrierResult.Refused<>(refusal.reason());
     }
   }
 
-  /** Keeps the refusal of a try whose work was rolled back, unless another call was faster. */
-  private BarrierResult<byte[]> remember(Connection connection, BranchRef ref, String reason)
+  /**
+   * Records the refusal of a try whose work was rolled back. If a concurrent call has created the row since the rollback, that row determines the result instead.
+   */
+  private BarrierResult<byte[]> recordRefusal(Connection connection, BranchRef ref, String reason)
       throws SQLException {
     Optional<BarrierResult<byte[]>> decided = tryOnce(connection, ref);
     if (decided.isPresent()) {
@@ -330,8 +339,8 @@ public final class Barrier {
   }
 
   /**
-   * @param isAlone whether nothing else is in the transaction: then a refusal can roll it back, and
-   *     an answer is left to {@link #commit} to keep
+   * Applies the call's state transition to the branch's row, and runs the work if it succeeds.
+   * @param ownsTransaction whether the barrier began the transaction; if so, the caller handles a refusal, and {@link #commit} stores the result
    */
   private <T> BarrierResult<T> decide(
       Connection connection,
@@ -339,7 +348,7 @@ public final class Barrier {
       Function<? super T, byte[]> encode,
       Function<byte[], ? extends T> decode,
       SqlWork<? extends T> work,
-      boolean isAlone)
+      boolean ownsTransaction)
       throws SQLException {
     Optional<BarrierResult<byte[]>> decided =
         switch (ref.phase()) {
@@ -348,7 +357,7 @@ public final class Barrier {
           case CANCEL -> cancel(connection, ref);
         };
     if (decided.isEmpty()) {
-      if (isAlone) {
+      if (ownsTransaction) {
         return new BarrierResult.Ran<>(work.on(connection));
       }
       return ref.phase() == Phase.TRY
@@ -379,7 +388,9 @@ public final class Barrier {
     return new BarrierResult.Ran<>(value);
   }
 
-  /** As {@link #run}; a refusal undoes the work and stays in the row, in the same transaction. */
+  /**
+   * Runs a try under a savepoint, so that a refusal rolls back the work but keeps the row.
+   */
   private <T> BarrierResult<T> runTry(
       Connection connection,
       BranchRef ref,
@@ -402,13 +413,15 @@ public final class Barrier {
     }
   }
 
-  /** Empty: this call has created the row, run the work. */
+  /**
+   * Creates the row for a try. Returns empty if this call created it and must run the work.
+   */
   private Optional<BarrierResult<byte[]>> tryOnce(Connection connection, BranchRef ref)
       throws SQLException {
     return switch (rows.create(connection, ref, BranchRow.TRIED)) {
       case YES -> Optional.empty();
       case FORGOTTEN -> Optional.of(new BarrierResult.TooOld<>());
-      case THERE_IS_ONE -> Optional.of(judge(connection, ref, lock(connection, ref)));
+      case THERE_IS_ONE -> Optional.of(resultFromRow(connection, ref, lock(connection, ref)));
     };
   }
 
@@ -420,11 +433,11 @@ public final class Barrier {
       }
       Optional<BranchRow> row = rows.lock(connection, ref);
       if (row.isPresent()) {
-        return Optional.of(judge(connection, ref, row.get()));
+        return Optional.of(resultFromRow(connection, ref, row.get()));
       }
     }
     return Optional.of(
-        rows.isForgotten(connection, ref)
+        rows.isBelowWatermark(connection, ref)
             ? new BarrierResult.TooOld<>()
             : new BarrierResult.Conflict<>("confirm of what was never tried here"));
   }
@@ -434,28 +447,30 @@ public final class Barrier {
     if (!dialect.locksGaps() && rows.moveFromTried(connection, ref, BranchRow.CANCELLED)) {
       return Optional.empty();
     }
-    // Waits at the key for a try that has not committed.
+    // The insert blocks on the key until a concurrent try commits or rolls back. Either this
+    // cancel then sees the try and undoes it, or its row makes the barrier refuse a later try.
     return switch (rows.create(connection, ref, BranchRow.CANCELLED_BEFORE)) {
       case YES -> Optional.of(new BarrierResult.EmptyCancel<>());
       case FORGOTTEN -> Optional.of(new BarrierResult.TooOld<>());
       case THERE_IS_ONE ->
           rows.moveFromTried(connection, ref, BranchRow.CANCELLED)
               ? Optional.empty()
-              : Optional.of(judge(connection, ref, lock(connection, ref)));
+              : Optional.of(resultFromRow(connection, ref, lock(connection, ref)));
     };
   }
 
   /**
-   * The row that made an insert fail; gone again or beyond the snapshot, it is a serialization
-   * failure.
+   * Locks the row that an insert conflicted with. Throws a serialization failure if the row has since been deleted or is not visible in this transaction's snapshot.
    */
   private BranchRow lock(Connection connection, BranchRef ref) throws SQLException {
     return rows.lock(connection, ref)
         .orElseThrow(() -> new SQLException("the row of " + ref.key() + " changed", "40001"));
   }
 
-  /** The answer to a call that does not run. */
-  private BarrierResult<byte[]> judge(Connection connection, BranchRef ref, BranchRow row)
+  /**
+   * Derives the result of a call whose work must not run from the existing, locked row.
+   */
+  private BarrierResult<byte[]> resultFromRow(Connection connection, BranchRef ref, BranchRow row)
       throws SQLException {
     warnOfSharedId(ref, row);
     if (ref.epoch().number() < row.epoch()) {
@@ -469,7 +484,8 @@ public final class Barrier {
       case BranchRow.TRIED ->
           switch (phase) {
             case TRY -> new BarrierResult.Duplicate<>(row.tryResult());
-            // The transition failed on the epoch alone, and the epoch has been looked at above.
+            // The epoch is not stale, so the compare-and-set would have matched this row. The row
+            // must have changed since, and the call has to be retried.
             case CONFIRM, CANCEL -> throw new SQLException("the row changed", "40001");
           };
       case BranchRow.CONFIRMED ->
@@ -503,7 +519,7 @@ public final class Barrier {
   }
 
   /**
-   * Only a warning, because a caller that builds its own references may not keep the start time.
+   * Warns if the row belongs to another transaction with the same ID. This is not an error, because a caller that builds its own references may not preserve the start time.
    */
   private static void warnOfSharedId(BranchRef ref, BranchRow row) {
     if (row.startedMicros() != BranchRows.micros(ref.startedAt())) {
@@ -516,7 +532,9 @@ public final class Barrier {
     }
   }
 
-  /** With autocommit on, a message that began a transaction may have left it open. */
+  /**
+   * Rolls back even in autocommit mode, where an explicit BEGIN may have left a transaction open.
+   */
   private static void rollBack(Connection connection, Throwable cause) {
     try {
       connection.setAutoCommit(false);

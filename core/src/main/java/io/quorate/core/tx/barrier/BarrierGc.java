@@ -40,7 +40,7 @@ public final class BarrierGc {
    */
   public static final Duration RETENTION_LEAST = Duration.ofHours(1);
 
-  private static final Duration RETENTION_MOST = Duration.ofDays(36_500);
+  private static final Duration RETENTION_MAX = Duration.ofDays(36_500);
 
   private final BarrierDialect dialect;
   private final String table;
@@ -68,9 +68,9 @@ public final class BarrierGc {
    * @throws IllegalArgumentException if an argument is out of range; nothing was changed
    */
   public int collect(DataSource dataSource, Duration retention, int limit) throws SQLException {
-    if (retention.compareTo(RETENTION_LEAST) < 0 || retention.compareTo(RETENTION_MOST) > 0) {
+    if (retention.compareTo(RETENTION_LEAST) < 0 || retention.compareTo(RETENTION_MAX) > 0) {
       throw new IllegalArgumentException(
-          "retention: %s (expected: %s..%s)".formatted(retention, RETENTION_LEAST, RETENTION_MOST));
+          "retention: %s (expected: %s..%s)".formatted(retention, RETENTION_LEAST, RETENTION_MAX));
     }
     return collectAt(dataSource, now -> now.minus(retention), limit);
   }
@@ -117,7 +117,7 @@ public final class BarrierGc {
           connection.rollback();
           return 0;
         }
-        long mark = raise(connection, Math.min(BranchRows.micros(before), newest.getAsLong() + 1));
+        long mark = raiseWatermark(connection, Math.min(BranchRows.micros(before), newest.getAsLong() + 1));
         connection.commit();
         int deleted = delete(connection, mark, limit);
         connection.commit();
@@ -139,7 +139,9 @@ public final class BarrierGc {
     }
   }
 
-  /** When the youngest transaction began of those that have rows here; empty where none has. */
+  /**
+   * Returns the start time of the newest transaction in the table, or empty if it has no rows.
+   */
   private OptionalLong newest(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("select max(started) from " + table)) {
@@ -149,7 +151,7 @@ public final class BarrierGc {
     }
   }
 
-  private long raise(Connection connection, long mark) throws SQLException {
+  private long raiseWatermark(Connection connection, long mark) throws SQLException {
     try (PreparedStatement update =
         connection.prepareStatement(
             "update " + table + "_mark set mark = ? where id = 1 and mark < ?")) {
@@ -168,7 +170,7 @@ public final class BarrierGc {
         throw new SQLException(
             "the row of " + table + "_mark is missing: run the schema script again");
       }
-      // Never beyond the committed mark.
+      // The update may have timed out, and rows above the stored watermark must not be deleted.
       return Math.min(mark, row.getLong(1));
     }
   }
@@ -190,7 +192,9 @@ public final class BarrierGc {
     }
   }
 
-  /** A range delete would also lock the rows and gaps that its scan passes. */
+  /**
+   * Deletes rows by primary key, because a range delete would lock all rows and gaps that it scans.
+   */
   private int deleteByKey(Connection connection, long mark, int limit) throws SQLException {
     try (PreparedStatement select =
             connection.prepareStatement(
@@ -198,7 +202,8 @@ public final class BarrierGc {
         PreparedStatement delete = connection.prepareStatement(dialect.delete(table))) {
       select.setLong(1, mark);
       select.setInt(2, limit);
-      connection.setAutoCommit(true); // At SERIALIZABLE, only such a read takes no locks.
+      // At SERIALIZABLE, InnoDB reads without locks only in autocommit mode.
+      connection.setAutoCommit(true);
       try (ResultSet row = select.executeQuery()) {
         while (row.next()) {
           delete.setLong(1, mark);

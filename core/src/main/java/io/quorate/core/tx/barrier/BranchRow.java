@@ -1,6 +1,13 @@
 package io.quorate.core.tx.barrier;
 
-/** A branch's row. */
+/**
+ * A row of the barrier table.
+ * @param state one of the constants of this class, which are stored in the database
+ * @param epoch the newest coordinator epoch that has called for the branch
+ * @param startedMicros when the transaction began, in microseconds since 1970
+ * @param tryResult the result of the try, or the reason if it was refused
+ * @param endResult the result of the confirm or cancel
+ */
 record BranchRow(int state, long epoch, long startedMicros, byte[] tryResult, byte[] endResult) {
   static final int TRIED = 1;
   static final int CONFIRMED = 2;

@@ -12,7 +12,9 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The statements on the barrier's tables. */
+/**
+ * Executes the SQL statements on the barrier's tables.
+ */
 final class BranchRows {
   private static final long MICROS = 1_000_000;
 
@@ -24,19 +26,23 @@ final class BranchRows {
   private final String select;
   private final String move;
   private final String raiseEpoch;
-  private final Storing storeTry;
-  private final Storing storeConfirm;
-  private final Storing storeCancel;
+  private final ResultUpdate storeTry;
+  private final ResultUpdate storeConfirm;
+  private final ResultUpdate storeCancel;
   private final String storeRefusal;
 
-  private final SingleRoundTrip allAtOnce;
+  private final SingleRoundTrip singleRoundTrip;
 
-  /** The last mark read was perhaps not the newest: transactions here see an old snapshot. */
-  private volatile boolean isSnapshotOld;
+  /**
+   * Whether the last insert ran at an isolation level other than READ COMMITTED, where a plain read may return a stale watermark. A try cannot use {@link SingleRoundTrip} at such a level.
+   */
+  private volatile boolean mayReadStaleWatermark;
 
-  /** How the answer of a phase is kept. */
-  private record Storing(String sql, String thenCommit) {
-    Storing(String sql) {
+  /**
+   * The update that stores a phase's result, without and with a trailing COMMIT.
+   */
+  private record ResultUpdate(String sql, String thenCommit) {
+    ResultUpdate(String sql) {
       this(sql, BarrierDialect.thenCommit(sql));
     }
   }
@@ -56,14 +62,14 @@ final class BranchRows {
     move =
         "update " + table + " set state = ?, epoch = ?" + branch + " and state = 1 and epoch <= ?";
     raiseEpoch = "update " + table + " set epoch = ?" + branch;
-    // The row as this call made it, and no other: see store.
+    // Matches only the row that the current call has inserted; see store().
     String fresh = branch + " and state = " + BranchRow.TRIED + " and try_result is null";
-    storeTry = new Storing("update " + table + " set try_result = ?" + fresh);
-    storeConfirm = new Storing(storeEnd(BranchRow.CONFIRMED));
-    storeCancel = new Storing(storeEnd(BranchRow.CANCELLED));
+    storeTry = new ResultUpdate("update " + table + " set try_result = ?" + fresh);
+    storeConfirm = new ResultUpdate(storeEnd(BranchRow.CONFIRMED));
+    storeCancel = new ResultUpdate(storeEnd(BranchRow.CANCELLED));
     storeRefusal =
         "update " + table + " set state = " + BranchRow.REFUSED + ", try_result = ?" + fresh;
-    allAtOnce = new SingleRoundTrip(table);
+    singleRoundTrip = new SingleRoundTrip(table);
   }
 
   private String storeEnd(int state) {
@@ -74,7 +80,9 @@ final class BranchRows {
         + " and end_result is null";
   }
 
-  /** Microseconds since 1970, rounded down; far times are cut off. */
+  /**
+   * Converts to microseconds since 1970, rounding down and clamping to the range of a long.
+   */
   static long micros(Instant time) {
     long seconds =
         Math.clamp(time.getEpochSecond(), Long.MIN_VALUE / MICROS + 1, Long.MAX_VALUE / MICROS - 1);
@@ -83,17 +91,25 @@ final class BranchRows {
 
   /** The result of an attempt to create a row. */
   enum Created {
-    /** This call has created it. */
+    /**
+     * This call created the row.
+     */
     YES,
-    /** It existed already. */
+    /**
+     * The row already existed.
+     */
     THERE_IS_ONE,
-    /** Its transaction began before what is remembered; no row was left. */
+    /**
+     * The transaction began before the garbage collection watermark, so the new row was deleted again.
+     */
     FORGOTTEN
   }
 
-  /** Creates the row. Waits for another transaction that is creating it. */
+  /**
+   * Inserts the branch's row and checks the watermark. Blocks while another database transaction is inserting the same key.
+   */
   Created create(Connection connection, BranchRef ref, int state) throws SQLException {
-    Boolean forgotten = null;
+    Boolean belowWatermark = null;
     if (insertAndMark == null) {
       if (!insert(connection, ref, state)) {
         return Created.THERE_IS_ONE;
@@ -105,18 +121,20 @@ final class BranchRows {
         if (statement.getUpdateCount() != 1) {
           return Created.THERE_IS_ONE;
         }
-        forgotten = statement.getMoreResults() ? isBefore(ref, statement.getResultSet()) : null;
-        isSnapshotOld = forgotten == null;
+        belowWatermark = statement.getMoreResults() ? isBefore(ref, statement.getResultSet()) : null;
+        mayReadStaleWatermark = belowWatermark == null;
       }
     }
-    if (forgotten == null ? isForgotten(connection, ref) : forgotten) {
+    if (belowWatermark == null ? isBelowWatermark(connection, ref) : belowWatermark) {
       delete(connection, ref);
       return Created.FORGOTTEN;
     }
     return Created.YES;
   }
 
-  /** {@code null} where what was read may not be the newest mark. */
+  /**
+   * Returns whether the transaction began before the watermark, or {@code null} if the watermark in the result set may be stale.
+   */
   private static @Nullable Boolean isBefore(BranchRef ref, ResultSet mark) throws SQLException {
     boolean isNewest = mark.next() && mark.getBoolean(2);
     return isNewest ? micros(ref.startedAt()) < mark.getLong(1) : null;
@@ -178,7 +196,9 @@ final class BranchRows {
     }
   }
 
-  /** Takes a tried branch to another state; false when it is not tried, or of a newer epoch. */
+  /**
+   * Moves the row from "tried" to {@code state} by compare-and-set. Returns false if the row is missing, is in another state or has a newer epoch.
+   */
   boolean moveFromTried(Connection connection, BranchRef ref, int state) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(move)) {
       statement.setInt(1, state);
@@ -200,41 +220,40 @@ final class BranchRows {
   }
 
   /**
-   * Keeps the answer. Done for an empty one too: where the work swallowed a failed statement,
-   * PostgreSQL refuses this one, while COMMIT might roll back without an error.
-   *
-   * @throws SQLException a serialization failure when the row is not as this call made it
+   * Stores the work's result. This runs even for an empty result, because it also detects an aborted transaction: if the work swallowed a failed statement, PostgreSQL rejects this update, whereas COMMIT might roll back without an error.
+   * @throws SQLException a serialization failure if this call's change to the row was rolled back
    */
   void storeResult(Connection connection, BranchRef ref, byte[] result) throws SQLException {
-    store(connection, ref, storing(ref).sql(), result);
+    store(connection, ref, resultUpdate(ref).sql(), result);
   }
 
   /**
-   * As {@link #storeResult}, and commits, in one message to PostgreSQL, whose COMMIT the server
-   * leaves out where anything before it fails.
+   * Stores the result and commits in one round trip to PostgreSQL. The server skips the COMMIT if the update fails.
    */
   void commitResult(Connection connection, BranchRef ref, byte[] result) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(storing(ref).thenCommit())) {
+    try (PreparedStatement statement = connection.prepareStatement(resultUpdate(ref).thenCommit())) {
       bind(statement, ref, result);
       boolean unused = statement.execute();
     } catch (SQLException failure) {
-      throw BarrierDialect.NOT_ONE.equals(failure.getSQLState()) ? gone(ref) : failure;
+      throw BarrierDialect.NOT_ONE.equals(failure.getSQLState()) ? rolledBackDuringWork(ref) : failure;
     }
   }
 
-  /** Whether {@link #commitAll} can succeed. */
-  boolean isAllAtOnce(BranchRef ref) {
-    return dialect == BarrierDialect.POSTGRESQL && !(ref.phase() == Phase.TRY && isSnapshotOld);
+  /**
+   * Returns whether {@link #commitInOneRoundTrip} can be used for this call.
+   */
+  boolean supportsSingleRoundTrip(BranchRef ref) {
+    return dialect == BarrierDialect.POSTGRESQL && !(ref.phase() == Phase.TRY && mayReadStaleWatermark);
   }
 
   /**
    * Inserts or updates the branch's row, does the work, and commits; see {@link SingleRoundTrip}.
    */
-  void commitAll(Connection connection, BranchRef ref, SqlChanges work) throws SQLException {
-    allAtOnce.commit(connection, ref, work);
+  void commitInOneRoundTrip(Connection connection, BranchRef ref, SqlChanges work) throws SQLException {
+    singleRoundTrip.commit(connection, ref, work);
   }
 
-  private Storing storing(BranchRef ref) {
+  private ResultUpdate resultUpdate(BranchRef ref) {
     return switch (ref.phase()) {
       case TRY -> storeTry;
       case CONFIRM -> storeConfirm;
@@ -242,23 +261,24 @@ final class BranchRows {
     };
   }
 
-  /** The try of this row, just inserted, was refused; the reason takes the place of its answer. */
+  /**
+   * Marks the row just inserted as refused, and stores the reason in place of a result.
+   */
   void storeRefusal(Connection connection, BranchRef ref, String reason) throws SQLException {
     store(connection, ref, storeRefusal, reason.getBytes(StandardCharsets.UTF_8));
   }
 
   /**
-   * Only the row that this call has written in this transaction has its state and no answer yet. A
-   * deadlock rolls the whole transaction back on H2 and MariaDB; where the work swallowed it and
-   * went on, what it did since then would be committed without the row that keeps it from running
-   * again, or under a row that another call has written meanwhile.
+   * Stores a result, and thereby verifies that the work and the row will commit atomically.
+   * 
+   * <p>A deadlock rolls back the whole transaction on H2 and InnoDB. If the work swallows that exception and continues, its later statements run in a new transaction. They would commit without the row that prevents a second execution, or next to a row that a concurrent call has written. The update detects this by matching only a row in the expected state that has no result yet. Rows in these states are always committed with a result, so only this call's own uncommitted row can match.
    */
   private static void store(Connection connection, BranchRef ref, String sql, byte[] result)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       bind(statement, ref, result);
       if (statement.executeUpdate() != 1) {
-        throw gone(ref);
+        throw rolledBackDuringWork(ref);
       }
     }
   }
@@ -270,7 +290,7 @@ final class BranchRows {
     statement.setString(3, ref.branch());
   }
 
-  private static SQLException gone(BranchRef ref) {
+  private static SQLException rolledBackDuringWork(BranchRef ref) {
     return new SQLException(
         "the row of %s has gone: the database rolled the transaction back while the work ran"
             .formatted(ref.key()),
@@ -278,11 +298,11 @@ final class BranchRows {
   }
 
   /**
-   * Whether the transaction began before what is remembered. To be asked after the branch's row was
-   * found missing: the mark is raised and committed before any row is deleted, so a call that
-   * misses a deleted row finds the mark that covers it.
+   * Returns whether the transaction began before the garbage collection watermark.
+   * 
+   * <p>Call this only <em>after</em> finding the branch's row missing. {@link BarrierGc} commits the watermark before it deletes rows, so a call that misses a deleted row is certain to see a watermark that covers it. In the opposite order, a collection between the two reads would let a duplicate run again.
    */
-  boolean isForgotten(Connection connection, BranchRef ref) throws SQLException {
+  boolean isBelowWatermark(Connection connection, BranchRef ref) throws SQLException {
     try (PreparedStatement statement =
             connection.prepareStatement(dialect.mark(table, connection));
         ResultSet row = statement.executeQuery()) {

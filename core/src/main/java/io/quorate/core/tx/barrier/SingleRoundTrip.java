@@ -9,21 +9,16 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Sends a whole transaction, a branch's row and its work, as one message to PostgreSQL, which skips
- * all statements after a failed one. A statement that does not change exactly one row is made to
- * fail, by a division by zero: the server has no cheaper way to fail on a condition.
- *
- * <p>Fewer statements are faster. A confirm or cancel updates its row in the same statement as its
- * first change, and where that is the only one, it needs no BEGIN and COMMIT. A try inserts its row
- * first: that may wait for another call, and only a new statement sees the mark as it is after the
- * wait. At READ COMMITTED it sees it; at higher levels it fails.
+ * Sends the barrier's row, the work and the COMMIT to PostgreSQL as one message. The server skips all statements after a failed one. A statement that does not change exactly one row is made to fail by a division by zero, which is the cheapest way to raise a conditional error.
+ * 
+ * <p>To save statements, a confirm or cancel updates the row in the same statement as its first change. If there is no other change, BEGIN and COMMIT are omitted too. A try must insert its row in a separate statement: the insert may block on a concurrent transaction, and only a later statement sees the garbage collection watermark as it is after that wait. This holds only at READ COMMITTED, so the watermark check fails at other isolation levels.
  */
 final class SingleRoundTrip {
   private static final int ROW_VALUES = 6;
   private static final int END_VALUES = 5;
 
   private final String insert;
-  private final String begun;
+  private final String watermarkCheck;
   private final String confirm;
   private final String cancel;
 
@@ -31,7 +26,7 @@ final class SingleRoundTrip {
     insert =
         "insert into %s (tx, branch, state, epoch, started, try_result) values (?, ?, ?, ?, ?, ?)"
             .formatted(table);
-    begun =
+    watermarkCheck =
         "exists (select from %s_mark where id = 1 and mark <= ? and current_setting('transaction_isolation') = 'read committed')"
             .formatted(table);
     confirm = end(table, BranchRow.CONFIRMED);
@@ -49,10 +44,9 @@ final class SingleRoundTrip {
   }
 
   /**
-   * Writes the row, does the work and commits.
-   *
-   * @param connection with autocommit on
-   * @throws SQLException nothing was done, unless the connection was lost
+   * Writes the row, runs the work and commits.
+   * @param connection a connection with autocommit on
+   * @throws SQLException if a statement fails; nothing was committed, except that the outcome is unknown if the connection was lost
    */
   void commit(Connection connection, BranchRef ref, SqlChanges work) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql(ref.phase(), work.all()))) {
@@ -72,7 +66,9 @@ final class SingleRoundTrip {
     }
   }
 
-  /** The mark is checked together with the first change, or alone. */
+  /**
+   * Binds the changes of a try and the watermark check, which follows the first change if any.
+   */
   private static void bindTry(
       PreparedStatement statement, BranchRef ref, List<SqlChanges.Change> changes)
       throws SQLException {
@@ -99,13 +95,13 @@ final class SingleRoundTrip {
       case CONFIRM -> sql.append(confirm);
       case CANCEL -> sql.append(cancel);
     }
-    String row = phase == Phase.TRY ? begun : "(select count(*) from quorate_row) = 1";
+    String row = phase == Phase.TRY ? watermarkCheck : "(select count(*) from quorate_row) = 1";
     if (changes.isEmpty()) {
       sql.append(" select 1 / (").append(row).append(")::int");
     }
     for (int i = 0; i < changes.size(); i++) {
       boolean isJoined = i == 0 && phase != Phase.TRY;
-      // On a line of its own: the statement may end in a comment.
+      // "returning" starts a new line, because the statement may end in a line comment.
       sql.append(isJoined ? ", " : i == 0 ? "with " : "; with ")
           .append("quorate_work as (")
           .append(changes.get(i).sql())

@@ -47,15 +47,15 @@ public final class SqlChanges implements SqlWork<byte[]> {
   private final byte[] answer;
 
   /**
-   * One statement.
-   *
-   * @param values never changed; an element may be {@code null}
-   * @param refusal the reason to refuse with if no row is changed; {@code null} where that is a
-   *     failure
+   * One statement and its parameters.
+   * @param values the parameters, which may be {@code null}; the array is never modified
+   * @param refusal the reason to refuse with if no row is changed, or {@code null} to fail instead
    */
   record Change(String sql, @Nullable Object[] values, @Nullable String refusal) {
 
-    /** Sets its values; returns the number after the last. */
+    /**
+     * Binds the parameters starting at index {@code from}, and returns the next free index.
+     */
     int bind(PreparedStatement statement, int from) throws SQLException {
       int at = from;
       for (Object value : values) {
@@ -114,7 +114,9 @@ public final class SqlChanges implements SqlWork<byte[]> {
     return new SqlChanges(List.copyOf(more), answer);
   }
 
-  /** MySQL and MariaDB count a row that an upsert has updated twice. */
+  /**
+   * Recognizes a single-row upsert, for which MySQL and MariaDB report an update count of 2 if the row existed.
+   */
   private static boolean isUpsertOfOneRow(String sql) {
     String[] parts = UPSERT.split(LITERAL.matcher(sql).replaceAll("?"), 2);
     StringBuilder outermost = new StringBuilder();
@@ -130,7 +132,9 @@ public final class SqlChanges implements SqlWork<byte[]> {
     return parts.length == 2 && !SEVERAL_ROWS.matcher(outermost).find();
   }
 
-  /** Without a second statement or an answer of its own. Cheap: asked for every call. */
+  /**
+   * Returns whether the SQL is a single insert, update or delete without {@code returning}. This runs for every call, so it avoids parsing.
+   */
   private static boolean isOneChange(String sql) {
     if (!CHANGE.matcher(sql).lookingAt() || sql.indexOf(';') >= 0) {
       return false;

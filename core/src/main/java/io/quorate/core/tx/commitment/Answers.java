@@ -5,11 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The result of a transaction whose branches were all known when it began ({@link
- * Opening#closed()}): the answer of each branch that was confirmed. A transaction that is closed
- * later returns the value of {@link Ask.Close} instead.
- *
- * @param byBranch the answer to the branch's try, by the branch's name; must not be changed after
+ * The try results of all confirmed branches. This is the result of a transaction whose branches were all known when it began ({@link Opening#closed()}). A transaction that is closed later returns the value of {@link Ask.Close} instead.
+ * @param byBranch the result of each try, by branch name; the arrays must not be modified
  * @hidden
  */
 public record Answers(Map<String, byte[]> byBranch) {
@@ -19,7 +16,9 @@ public record Answers(Map<String, byte[]> byBranch) {
     byBranch = Map.copyOf(byBranch);
   }
 
-  /** The bytes of {@code Outcome.Done}: the same for the same answers. */
+  /**
+   * Encodes the value of {@code Outcome.Done}, sorted by branch so that it is deterministic.
+   */
   byte[] encode() {
     return Bodies.write(
         out -> {
@@ -33,9 +32,8 @@ public record Answers(Map<String, byte[]> byBranch) {
   }
 
   /**
-   * Reads the value of {@code Outcome.Done}.
-   *
-   * @throws IllegalArgumentException the bytes are no answers
+   * Decodes the value of {@code Outcome.Done}.
+   * @throws IllegalArgumentException if the bytes are malformed
    */
   public static Answers decode(byte[] value) {
     return Bodies.read(

@@ -14,7 +14,9 @@ import java.util.List;
  */
 public sealed interface Ask {
 
-  /** Add these branches, and call their try at once. Refused where a name is taken. */
+  /**
+   * Adds branches and calls their tries immediately. Rejected if a branch name is already in use.
+   */
   record Add(List<BranchPlan> branches) implements Ask {
     public Add {
       branches = List.copyOf(branches);
@@ -25,9 +27,8 @@ public sealed interface Ask {
   }
 
   /**
-   * No more branches will be added: confirm as soon as all are held.
-   *
-   * @param value the result that the caller gets when all is confirmed; must not be changed after
+   * Requests the commit: no more branches will be added, and the transaction is confirmed as soon as all tries have succeeded.
+   * @param value the result for the caller once all branches are confirmed; must not be modified
    */
   record Close(byte[] value) implements Ask {
     public Close {
@@ -35,7 +36,9 @@ public sealed interface Ask {
     }
   }
 
-  /** Cancel the branches of a scope, and continue without them. */
+  /**
+   * Cancels the branches of a nested scope. The rest of the transaction continues.
+   */
   record LetGo(String scope) implements Ask {
     public LetGo {
       if (scope.isEmpty()) {
@@ -44,7 +47,9 @@ public sealed interface Ask {
     }
   }
 
-  /** As {@code Input.Request} takes it. */
+  /**
+   * Encodes this request as the body of an {@code Input.Request}.
+   */
   default byte[] encode() {
     return Bodies.write(
         out -> {
@@ -66,9 +71,8 @@ public sealed interface Ask {
   }
 
   /**
-   * The opposite.
-   *
-   * @throws IllegalArgumentException the bytes are none of these
+   * Decodes the body of an {@code Input.Request}.
+   * @throws IllegalArgumentException if the bytes are malformed
    */
   static Ask decode(byte[] bytes) {
     return Bodies.read(

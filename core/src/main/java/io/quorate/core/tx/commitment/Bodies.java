@@ -8,31 +8,33 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.DateTimeException;
 
-/** Bytes from fields, and back, in memory. */
+/**
+ * Encodes and decodes the bodies of log records and requests with in-memory data streams.
+ */
 final class Bodies {
   private Bodies() {}
 
-  interface Writing {
+  interface Encoder {
     void to(DataOutputStream out) throws IOException;
   }
 
-  interface Reading<T> {
+  interface Decoder<T> {
     T from(DataInputStream in) throws IOException;
   }
 
-  static byte[] write(Writing writing) {
+  static byte[] write(Encoder encoder) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(128);
     try (DataOutputStream out = new DataOutputStream(bytes)) {
-      writing.to(out);
+      encoder.to(out);
     } catch (IOException impossible) {
       throw new UncheckedIOException("writing to memory", impossible);
     }
     return bytes.toByteArray();
   }
 
-  static <T> T read(String what, byte[] bytes, Reading<T> reading) {
+  static <T> T read(String what, byte[] bytes, Decoder<T> decoder) {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-      T read = reading.from(in);
+      T read = decoder.from(in);
       if (in.available() > 0) {
         throw new IOException(in.available() + " trailing bytes");
       }

@@ -3,16 +3,16 @@ package io.quorate.core.tx.commitment;
 import static java.util.Objects.requireNonNull;
 
 /**
- * One branch of a transaction, before its participant is called.
- *
- * @param name unique within the transaction, as in {@link io.quorate.core.tx.BranchRef}. What is
- *     before its last {@value #SCOPE_SEPARATOR} names the scope it belongs to
- * @param participant the name under which its participant is registered
- * @param input the input of the participant's try; must not be changed after
+ * The definition of one branch: the participant to call and its input.
+ * @param name the branch name, unique within the transaction, as in {@link io.quorate.core.tx.BranchRef}. The part before the last {@value #SCOPE_SEPARATOR} is the branch's scope
+ * @param participant the name under which the participant is registered
+ * @param input the input of the participant's try; must not be modified
  * @hidden
  */
 public record BranchPlan(String name, String participant, byte[] input) {
-  /** Between the names of scopes and branches. */
+  /**
+   * Separates the components of a branch name, as in {@code outer/inner/branch}.
+   */
   public static final char SCOPE_SEPARATOR = '/';
 
   public BranchPlan {
@@ -21,12 +21,16 @@ public record BranchPlan(String name, String participant, byte[] input) {
     requireNonNull(input, "input");
   }
 
-  /** The scope this belongs to; empty for the transaction itself. */
+  /**
+   * Returns the enclosing scope, or an empty string for a top-level branch.
+   */
   String scope() {
     return name.substring(0, Math.max(0, name.lastIndexOf(SCOPE_SEPARATOR)));
   }
 
-  /** Whether it belongs to a scope, or to one inside of it. */
+  /**
+   * Returns whether the branch belongs to {@code scope} or to a scope nested in it.
+   */
   boolean isWithin(String scope) {
     return scope.isEmpty()
         || (name.length() > scope.length()

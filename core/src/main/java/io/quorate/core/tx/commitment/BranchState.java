@@ -8,18 +8,17 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of one branch. Immutable.
- *
- * @param status how far it is
- * @param attempts how often its phase was tried with an unknown outcome
- * @param notBefore it is not called before then; {@code null} without a wait
- * @param call the one whose answer is awaited; {@code null} where none is
- * @param result what it answered to its try; {@code null} where that is not known
- * @param detail the last thing heard, for people
- * @param doubtful whether a try with an unknown outcome may still arrive
- * @param unwritten whether it has done what was decided, and no record says so
- * @param deferral its calls that used up no attempt
- * @param crashes its calls during which the process stopped
+ * The coordinator's view of one branch. Immutable.
+ * @param status the branch's position in the protocol
+ * @param attempts the number of attempts in the current phase that had an unknown outcome
+ * @param notBefore the end of the current backoff, or {@code null} if there is none
+ * @param call the call in flight, or {@code null}
+ * @param result the result of the try, or {@code null} if none was received
+ * @param detail a human-readable reason for the status, such as the last failure
+ * @param tryInDoubt whether a try had an unknown outcome, so that it may have taken effect or may still do so
+ * @param deliveryUnlogged whether the participant has acknowledged the decision, but no log record contains that yet
+ * @param deferral the current series of calls that did not count as attempts
+ * @param crashes the count of calls during which the coordinator process stopped
  */
 record BranchState(
     BranchPlan plan,
@@ -29,35 +28,55 @@ record BranchState(
     @Nullable Call call,
     byte @Nullable [] result,
     String detail,
-    boolean doubtful,
-    boolean unwritten,
+    boolean tryInDoubt,
+    boolean deliveryUnlogged,
     Deferral deferral,
     CrashCount crashes) {
 
   enum Status {
-    /** Its try is running, or about to be called. */
+    /**
+     * The try is in flight or waiting to be called.
+     */
     ASKED,
-    /** Its try succeeded: it holds a reservation or a prepared transaction. */
+    /**
+     * The try succeeded: the participant holds a reservation or a prepared transaction.
+     */
     HELD,
-    /** Holds nothing, and never will. */
+    /**
+     * The try was refused, read-only or never sent, so there is nothing to confirm or cancel.
+     */
     NOTHING,
-    /** To be confirmed. */
+    /**
+     * The branch must be confirmed, and the participant has not acknowledged that yet.
+     */
     CONFIRMING,
-    /** To be cancelled. */
+    /**
+     * The branch must be cancelled, and the participant has not acknowledged that yet.
+     */
     CANCELLING,
     CONFIRMED,
     CANCELLED,
-    /** Confirming failed and waits for an operator. */
+    /**
+     * The confirm failed, and the branch waits for an operator.
+     */
     CONFIRM_PARKED,
-    /** Cancelling failed and waits for an operator. */
+    /**
+     * The cancel failed, and the branch waits for an operator.
+     */
     CANCEL_PARKED,
-    /** To be confirmed, but the participant says that it was cancelled. */
+    /**
+     * The branch must be confirmed, but the participant reports that it was cancelled.
+     */
     CONFIRM_CONFLICT,
-    /** To be cancelled, but the participant says that it was confirmed. */
+    /**
+     * The branch must be cancelled, but the participant reports that it was confirmed.
+     */
     CANCEL_CONFLICT
   }
 
-  /** A branch in a new phase. */
+  /**
+   * Creates a state without a backoff, deferrals or counted crashes.
+   */
   private BranchState(
       BranchPlan plan,
       Status status,
@@ -65,8 +84,8 @@ record BranchState(
       @Nullable Call call,
       byte @Nullable [] result,
       String detail,
-      boolean doubtful,
-      boolean unwritten) {
+      boolean tryInDoubt,
+      boolean deliveryUnlogged) {
     this(
         plan,
         status,
@@ -75,8 +94,8 @@ record BranchState(
         call,
         result,
         detail,
-        doubtful,
-        unwritten,
+        tryInDoubt,
+        deliveryUnlogged,
         Deferral.NONE,
         CrashCount.NONE);
   }
@@ -85,24 +104,28 @@ record BranchState(
     return new BranchState(plan, Status.ASKED, 0, null, null, "", false, false);
   }
 
-  /** Whether every call of its try so far was rejected before it was sent. */
+  /**
+   * Returns whether every call of the try so far was rejected before it was sent.
+   */
   boolean isUnsent() {
-    return status == Status.ASKED && call == null && !doubtful && deferral.isUnsent();
+    return status == Status.ASKED && call == null && !tryInDoubt && deferral.isUnsent();
   }
 
-  boolean is(Status asked) {
-    return status == asked;
+  boolean is(Status expected) {
+    return status == expected;
   }
 
-  /** Nothing more is to be done about it. */
-  boolean isOver() {
+  /**
+   * Returns whether the branch has a final status and no call in flight.
+   */
+  boolean isFinished() {
     return switch (status) {
       case NOTHING, CONFIRMED, CANCELLED -> call == null;
       default -> false;
     };
   }
 
-  boolean needsPerson() {
+  boolean needsOperator() {
     return switch (status) {
       case CONFIRM_PARKED, CANCEL_PARKED, CONFIRM_CONFLICT, CANCEL_CONFLICT -> true;
       default -> false;
@@ -113,7 +136,6 @@ record BranchState(
     return status == Status.CONFIRM_CONFLICT || status == Status.CANCEL_CONFLICT;
   }
 
-  /** Which phase it is in, or waits in. */
   Phase phase() {
     return switch (status) {
       case ASKED, HELD, NOTHING -> Phase.TRY;
@@ -122,46 +144,54 @@ record BranchState(
     };
   }
 
-  /** Another status, in which nothing was tried yet. */
+  /**
+   * Returns a copy with a new status, and with the attempt count and backoff reset.
+   */
   BranchState to(Status next, String why) {
-    return new BranchState(plan, next, 0, call, result, why, doubtful, false);
+    return new BranchState(plan, next, 0, call, result, why, tryInDoubt, false);
   }
 
   BranchState called(@Nullable Call now) {
     return new BranchState(
-        plan, status, attempts, null, now, result, detail, doubtful, unwritten, deferral, crashes);
+        plan, status, attempts, null, now, result, detail, tryInDoubt, deliveryUnlogged, deferral, crashes);
   }
 
-  BranchState with(byte[] answer) {
+  BranchState with(byte[] tryResult) {
     return new BranchState(
-        plan, status, attempts, notBefore, call, answer, detail, doubtful, unwritten, deferral,
+        plan, status, attempts, notBefore, call, tryResult, detail, tryInDoubt, deliveryUnlogged, deferral,
         crashes);
   }
 
-  /** An attempt had an unknown outcome. */
-  BranchState tried(int made, Instant next, String cause) {
+  /**
+   * Returns the state after an attempt with an unknown outcome, to be retried at {@code next}.
+   */
+  BranchState tried(int attemptsMade, Instant next, String cause) {
     return new BranchState(
         plan,
         status,
-        made,
+        attemptsMade,
         next,
         call,
         result,
         cause,
-        doubtful || phase() == Phase.TRY,
-        unwritten,
+        tryInDoubt || phase() == Phase.TRY,
+        deliveryUnlogged,
         Deferral.afterAttempt(cause),
         crashes.after(cause));
   }
 
-  /** A call used up no attempt, and is repeated at {@code next}. */
+  /**
+   * Returns the state after a call that does not count as an attempt, to be repeated at {@code next}.
+   */
   BranchState deferred(Deferral series, @Nullable Instant next, String cause) {
-    boolean mayHold = doubtful || (phase() == Phase.TRY && series.wasSent());
+    boolean mayHold = tryInDoubt || (phase() == Phase.TRY && series.wasSent());
     return new BranchState(
-        plan, status, attempts, next, call, result, cause, mayHold, unwritten, series, crashes);
+        plan, status, attempts, next, call, result, cause, mayHold, deliveryUnlogged, series, crashes);
   }
 
-  /** This coordinator has made its last call, so that call was not cut off by a crash. */
+  /**
+   * Returns a copy in which the last logged call does not count as a crash, because the coordinator that made it is still running.
+   */
   BranchState survived() {
     return new BranchState(
         plan,
@@ -171,34 +201,38 @@ record BranchState(
         call,
         result,
         detail,
-        doubtful,
-        unwritten,
+        tryInDoubt,
+        deliveryUnlogged,
         deferral,
         crashes.survived());
   }
 
-  /** An earlier coordinator has called it, with an unknown outcome. */
-  BranchState askedBefore() {
+  /**
+   * Returns a copy that assumes that a previous coordinator has sent the try.
+   */
+  BranchState withTryInDoubt() {
     return new BranchState(
-        plan, status, attempts, notBefore, call, result, detail, true, unwritten, deferral,
+        plan, status, attempts, notBefore, call, result, detail, true, deliveryUnlogged, deferral,
         crashes);
   }
 
-  /** It has done what was decided. */
+  /**
+   * Returns the state after the participant has acknowledged the confirm or cancel.
+   */
   BranchState delivered(boolean written) {
     Status done = phase() == Phase.CONFIRM ? Status.CONFIRMED : Status.CANCELLED;
-    return new BranchState(plan, done, 0, call, result, "", doubtful, !written);
+    return new BranchState(plan, done, 0, call, result, "", tryInDoubt, !written);
   }
 
   BranchState written() {
     return new BranchState(
-        plan, status, attempts, notBefore, call, result, detail, doubtful, false, deferral,
+        plan, status, attempts, notBefore, call, result, detail, tryInDoubt, false, deferral,
         crashes);
   }
 
   BranchState parked(int attempted, String why) {
     Status parked = phase() == Phase.CONFIRM ? Status.CONFIRM_PARKED : Status.CANCEL_PARKED;
-    return new BranchState(plan, parked, attempted, call, result, why, doubtful, false);
+    return new BranchState(plan, parked, attempted, call, result, why, tryInDoubt, false);
   }
 
   BranchState conflicted(String fact) {

@@ -41,8 +41,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Atomic commitment as a pure protocol; the package description has its states.
- *
+ * The coordinator's side of atomic commitment, as a deterministic state machine. Transitions return log records and effects for the runtime to execute. See the package documentation for the states.
  * @hidden
  */
 public final class Commitment implements TransactionProtocol<CommitmentState>, PooledCalls {
@@ -57,9 +56,8 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
   }
 
   /**
-   * The protocol of a family.
-   *
-   * @param participants all participants of unfinished transactions in the log
+   * Creates the protocol for one transaction family, such as TCC or two-phase commit.
+   * @param participants must include every participant of the unfinished transactions in the log
    */
   public static TransactionProtocol<?> protocol(
       ProtocolId id, Registration registration, Participants participants) {
@@ -76,7 +74,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
       TxId tx, byte[] input, Epoch epoch, Instant now, Map<String, TxId> busyLocks) {
     Opening opening = Opening.decode(input);
     requireUsable(opening.branches(), Set.of());
-    TransitionBuilder turn =
+    TransitionBuilder transition =
         new TransitionBuilder(
             participants,
             registration,
@@ -87,15 +85,17 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
             false,
             id.encode(),
             now);
-    turn.begin(opening, input);
-    turn.emit(new TxEvent.Began(tx, id));
-    if (turn.ledger.course == Course.CONFIRM) {
-      turn.emit(new TxEvent.Decided(tx, true, "all branches were held"));
+    transition.begin(opening, input);
+    transition.emit(new TxEvent.Began(tx, id));
+    if (transition.draft.course == Course.CONFIRM) {
+      transition.emit(new TxEvent.Decided(tx, true, "all branches were held"));
     }
-    return turn.advance();
+    return transition.advance();
   }
 
-  /** Refuses now what would fail later. */
+  /**
+   * Rejects duplicate branch names and unknown participants before anything is logged.
+   */
   private void requireUsable(List<BranchPlan> branches, Set<String> taken) {
     Set<String> names = new HashSet<>(taken);
     for (BranchPlan branch : branches) {
@@ -139,24 +139,24 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
     }
   }
 
-  private TransitionBuilder read(Recovery recovery) throws UnreadableHistoryException {
-    CommitmentStateBuilder ledger = new CommitmentStateBuilder();
+  private TransitionBuilder replay(Recovery recovery) throws UnreadableHistoryException {
+    CommitmentStateBuilder draft = new CommitmentStateBuilder();
     LogRecord last = recovery.history().getLast();
     try {
       for (LogRecord record : recovery.history()) {
-        facts(record).forEach(ledger::apply);
+        facts(record).forEach(draft::apply);
       }
-      if (!ledger.isEnded()) {
-        for (BranchState branch : ledger.branches) {
+      if (!draft.isEnded()) {
+        for (BranchState branch : draft.branches) {
           Terms unused = participants.terms(branch.plan().participant());
         }
       }
-    } catch (IllegalArgumentException odd) {
+    } catch (IllegalArgumentException invalid) {
       throw new UnreadableHistoryException(
-          "transaction %s: %s".formatted(last.tx(), odd.getMessage()));
+          "transaction %s: %s".formatted(last.tx(), invalid.getMessage()));
     }
     if (!recovery.afterCrash()) {
-      ledger.branches.replaceAll(BranchState::survived);
+      draft.branches.replaceAll(BranchState::survived);
     }
     boolean parked = last.kind() == LogRecord.Kind.PARK;
     return new TransitionBuilder(
@@ -164,7 +164,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
         registration,
         last.tx(),
         recovery.epoch(),
-        ledger,
+        draft,
         last.seq(),
         parked,
         new byte[0],
@@ -175,7 +175,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
   public void requireReadable(CommitmentState state) throws UnreadableHistoryException {
     for (BranchState branch : state.branches()) {
       try {
-        if (!state.isEnded() && !branch.isOver()) {
+        if (!state.isEnded() && !branch.isFinished()) {
           participants.requireReadable(branch.plan(), branch.result());
         }
       } catch (PayloadException unreadable) {
@@ -187,22 +187,22 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
   }
 
   /**
-   * A recovering coordinator does not know what the branches answered; an undecided transaction can
-   * only be cancelled, unless the branches themselves may have decided (staging): then they are
-   * asked.
+   * Rebuilds a transaction from its log records and resumes it.
+   * 
+   * <p>Recovery must never contradict an outcome that a participant or caller has seen. A logged decision is therefore delivered again. A transaction without one is cancelled (presumed abort), which is safe because no confirm is sent before the commit decision is durable. The exception is a staged transaction, whose caller may have seen a commit that has no decision record. Its tries are repeated to find out whether all branches are held.
    */
   @Override
   public Transition<CommitmentState> recover(Recovery recovery, Map<String, TxId> busyLocks)
       throws UnreadableHistoryException {
-    return resume(read(recovery), recovery);
+    return resume(replay(recovery), recovery);
   }
 
   @Override
   public Transition<CommitmentState> recoverSuspect(Recovery recovery, Map<String, TxId> busyLocks)
       throws UnreadableHistoryException {
-    TransitionBuilder turn = read(recovery);
-    turn.isSuspect = true;
-    return resume(turn, recovery);
+    TransitionBuilder transition = replay(recovery);
+    transition.isSuspect = true;
+    return resume(transition, recovery);
   }
 
   @Override
@@ -211,23 +211,23 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
     if (branch == null || !branch.crashes().isCounting()) {
       return Transition.stay(state);
     }
-    TransitionBuilder turn = new TransitionBuilder(participants, registration, state, now);
-    turn.returned(branch);
-    return turn.finish();
+    TransitionBuilder transition = new TransitionBuilder(participants, registration, state, now);
+    transition.resetCrashCount(branch);
+    return transition.finish();
   }
 
-  private Transition<CommitmentState> resume(TransitionBuilder turn, Recovery recovery) {
-    if (!turn.ledger.isEnded()) {
-      turn.emit(new TxEvent.Recovered(turn.tx, id, recovery.history().size()));
-      if (turn.ledger.course == Course.OPEN) {
-        if (turn.ledger.staging == Staging.ON_RECORD) {
-          turn.ledger.question();
+  private Transition<CommitmentState> resume(TransitionBuilder transition, Recovery recovery) {
+    if (!transition.draft.isEnded()) {
+      transition.emit(new TxEvent.Recovered(transition.tx, id, recovery.history().size()));
+      if (transition.draft.course == Course.OPEN) {
+        if (transition.draft.staging == Staging.ON_RECORD) {
+          transition.draft.markInDoubt();
         } else {
-          turn.cancel("its coordinator stopped before it was decided");
+          transition.cancel("its coordinator stopped before it was decided");
         }
       }
     }
-    return turn.advance();
+    return transition.advance();
   }
 
   @Override
@@ -236,26 +236,26 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
     if (state.isEnded()) {
       return afterEnd(state, input);
     }
-    TransitionBuilder turn = new TransitionBuilder(participants, registration, state, input.now());
+    TransitionBuilder transition = new TransitionBuilder(participants, registration, state, input.now());
     switch (input) {
       case Input.Reply(Call call, Verdict verdict, Instant now) -> {
-        int at = turn.ledger.indexOf(call.ref().branch());
-        if (at < 0 || !Objects.equals(call, turn.ledger.branches.get(at).call())) {
+        int at = transition.draft.indexOf(call.ref().branch());
+        if (at < 0 || !Objects.equals(call, transition.draft.branches.get(at).call())) {
           return Transition.stay(state);
         }
-        new Replies(turn).take(at, call, verdict);
+        new ResponseHandler(transition).handle(at, call, verdict);
       }
       case Input.Tick tick -> {}
       case Input.Cancel(String reason, Instant now) -> {
-        if (turn.ledger.course != Course.OPEN || turn.ledger.isInQuestion()) {
+        if (transition.draft.course != Course.OPEN || transition.draft.isInDoubt()) {
           return Transition.stay(state);
         }
-        turn.cancel("cancelled: " + reason);
+        transition.cancel("cancelled: " + reason);
       }
-      case Input.Request(byte[] body, Instant now) -> take(turn, Ask.decode(body));
-      case Input.Resolve(Resolution resolution, Instant now) -> resolve(turn, resolution);
+      case Input.Request(byte[] body, Instant now) -> handleRequest(transition, Ask.decode(body));
+      case Input.Resolve(Resolution resolution, Instant now) -> resolve(transition, resolution);
     }
-    return turn.advance();
+    return transition.advance();
   }
 
   private static Transition<CommitmentState> afterEnd(CommitmentState state, Input input) {
@@ -271,44 +271,44 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
     };
   }
 
-  private void take(TransitionBuilder turn, Ask ask) {
-    CommitmentStateBuilder ledger = turn.ledger;
-    if (ledger.course != Course.OPEN || ledger.closed) {
+  private void handleRequest(TransitionBuilder transition, Ask ask) {
+    CommitmentStateBuilder draft = transition.draft;
+    if (draft.course != Course.OPEN || draft.closed) {
       throw new RequestRefusedException(
           "transaction %s: %s"
               .formatted(
-                  turn.tx, ledger.course == Course.CANCEL ? ledger.why : "it is closed already"));
+                  transition.tx, draft.course == Course.CANCEL ? draft.why : "it is closed already"));
     }
     switch (ask) {
       case Ask.Add(List<BranchPlan> branches) -> {
         Set<String> taken = new HashSet<>();
-        ledger.branches.forEach(branch -> taken.add(branch.plan().name()));
+        draft.branches.forEach(branch -> taken.add(branch.plan().name()));
         requireUsable(branches, taken);
         for (BranchPlan branch : branches) {
-          for (String scope : ledger.letGo) {
+          for (String scope : draft.cancelledScopes) {
             if (branch.isWithin(scope)) {
               throw new RequestRefusedException(
-                  "transaction %s: scope %s is being cancelled".formatted(turn.tx, scope));
+                  "transaction %s: scope %s is being cancelled".formatted(transition.tx, scope));
             }
           }
         }
-        turn.note(new Fact.Added(branches));
+        transition.addFact(new Fact.Added(branches));
       }
       case Ask.Close(byte[] value) -> {
-        ledger.closed = true;
-        ledger.value = value;
+        draft.closed = true;
+        draft.value = value;
       }
-      case Ask.LetGo(String scope) -> turn.letGo(scope, "its scope was cancelled");
+      case Ask.LetGo(String scope) -> transition.cancelScope(scope, "its scope was cancelled");
     }
   }
 
-  private static void resolve(TransitionBuilder turn, Resolution resolution) {
-    int at = turn.ledger.indexOf(resolution.branch());
-    BranchState branch = at < 0 ? null : turn.ledger.branches.get(at);
+  private static void resolve(TransitionBuilder transition, Resolution resolution) {
+    int at = transition.draft.indexOf(resolution.branch());
+    BranchState branch = at < 0 ? null : transition.draft.branches.get(at);
     String refusal = null;
     if (branch == null) {
       refusal = "there is no such branch";
-    } else if (!branch.needsPerson()) {
+    } else if (!branch.needsOperator()) {
       refusal = "it is %s and needs no decision".formatted(branch.status());
     } else {
       boolean confirming = branch.is(Status.CONFIRM_PARKED) || branch.is(Status.CONFIRM_CONFLICT);
@@ -323,10 +323,10 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
     if (refusal != null) {
       throw new ResolutionRefusedException(
           "transaction %s: %s of %s: %s"
-              .formatted(turn.tx, resolution.action(), resolution.branch(), refusal));
+              .formatted(transition.tx, resolution.action(), resolution.branch(), refusal));
     }
-    turn.note(new Fact.Resolved(resolution, turn.now));
-    turn.emit(new TxEvent.Resolved(turn.tx, resolution, turn.now));
+    transition.addFact(new Fact.Resolved(resolution, transition.now));
+    transition.emit(new TxEvent.Resolved(transition.tx, resolution, transition.now));
   }
 
   @Override
@@ -336,8 +336,8 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
 
   @Override
   public Standing standing(Recovery recovery) throws UnreadableHistoryException {
-    TransitionBuilder turn = read(recovery);
-    return Standings.of(turn.tx, turn.ledger);
+    TransitionBuilder transition = replay(recovery);
+    return Standings.of(transition.tx, transition.draft);
   }
 
   @Override

@@ -8,18 +8,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a transaction that a coordinator is working on. Immutable.
- *
- * @param seq of the last record
- * @param deadline it is cancelled if it is not decided by then
- * @param planned whether all branches were known when it began
- * @param closed whether no more branches come
- * @param staging whether the branches alone decide
- * @param value the caller's result when it is done
- * @param branches in the order they came
- * @param letGo the scopes that were cancelled while the rest continues
- * @param why the first cause, where it is cancelled
- * @param parked whether the last record says that it waits for an operator
+ * The state of a transaction that a coordinator is running. Immutable.
+ * @param seq the sequence number of the last log record
+ * @param deadline when the transaction is cancelled if it is still undecided, or {@code null}
+ * @param planned whether all branches were known when the transaction began
+ * @param closed whether adding branches is no longer allowed
+ * @param staging the progress of a staged (parallel) commit
+ * @param value the result for the caller if the transaction commits
+ * @param branches the branches in the order in which they were added
+ * @param cancelledScopes the nested scopes that were cancelled while the transaction continued
+ * @param why the reason for cancelling the transaction, or an empty string
+ * @param parked whether the transaction can make no progress without an operator
  */
 record CommitmentState(
     TxId tx,
@@ -32,15 +31,19 @@ record CommitmentState(
     Staging staging,
     byte[] value,
     List<BranchState> branches,
-    Set<String> letGo,
+    Set<String> cancelledScopes,
     Course course,
     String why,
     boolean parked) {
 
-  /** Which way it goes. */
+  /**
+   * The transaction's position in the state diagram of the package documentation.
+   */
   enum Course {
     OPEN,
-    /** All that was staged is held, and the caller knows; no record says so yet. */
+    /**
+     * Implicitly committed: the staging record is durable and all branches are held. The caller receives the result, but the decision is not logged yet.
+     */
     AGREED,
     CONFIRM,
     CANCEL,
@@ -48,17 +51,24 @@ record CommitmentState(
     UNDONE
   }
 
-  /** Whether branches that are all held are a decision, whatever else is on record. */
+  /**
+   * The progress of a staged (parallel) commit, in which a transaction is committed as soon as its staging record is durable and all of its branches are held.
+   */
   enum Staging {
-    /** Only a record decides. */
+    /**
+     * The transaction is not staged: only a decision record commits it.
+     */
     NONE,
-    /** To be written down while the branches are asked. */
+    /**
+     * The staging record is yet to be written, concurrently with the tries.
+     */
     PLANNED,
-    /** On disk. */
+    /**
+     * The staging record has been appended with an fsync.
+     */
     ON_RECORD,
     /**
-     * On disk when its coordinator was lost: callers may have been answered, so the branches are
-     * asked.
+     * In doubt: recovery found a staging record but no decision. The caller may have seen a commit, so the outcome must be determined from the participants.
      */
     IN_QUESTION
   }
@@ -67,7 +77,9 @@ record CommitmentState(
     return course == Course.DONE || course == Course.UNDONE;
   }
 
-  /** The branch of a name; {@code null} where there is none. */
+  /**
+   * Returns the branch with the given name, or {@code null} if there is none.
+   */
   @Nullable BranchState branch(String name) {
     for (BranchState branch : branches) {
       if (branch.plan().name().equals(name)) {

@@ -14,14 +14,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state that is being changed: by facts, which are written, and by what is not worth a record.
- * Lives for one call of the protocol; not thread-safe.
+ * A mutable copy of a {@link CommitmentState}, used for one transition. Logged changes go through {@link #apply}, which recovery also uses to replay the log. Changes that need not survive a crash are made to the fields directly. Not thread-safe.
  */
 final class CommitmentStateBuilder {
   private static final byte[] NOTHING = new byte[0];
 
   final List<BranchState> branches;
-  final Set<String> letGo;
+  final Set<String> cancelledScopes;
   Instant startedAt;
   @Nullable Instant deadline;
   boolean planned;
@@ -31,10 +30,12 @@ final class CommitmentStateBuilder {
   Course course;
   String why;
 
-  /** Of a transaction that begins. */
+  /**
+   * Creates the empty state that precedes a transaction's first record.
+   */
   CommitmentStateBuilder() {
     branches = new ArrayList<>(4);
-    letGo = new HashSet<>();
+    cancelledScopes = new HashSet<>();
     startedAt = Instant.EPOCH;
     staging = Staging.NONE;
     value = NOTHING;
@@ -44,7 +45,7 @@ final class CommitmentStateBuilder {
 
   CommitmentStateBuilder(CommitmentState from) {
     branches = new ArrayList<>(from.branches());
-    letGo = from.letGo().isEmpty() ? new HashSet<>(0) : new HashSet<>(from.letGo());
+    cancelledScopes = from.cancelledScopes().isEmpty() ? new HashSet<>(0) : new HashSet<>(from.cancelledScopes());
     startedAt = from.startedAt();
     deadline = from.deadline();
     planned = from.planned();
@@ -55,16 +56,18 @@ final class CommitmentStateBuilder {
     why = from.why();
   }
 
-  /** Its coordinator was lost: what the branches hold shows what was decided. */
-  void question() {
+  /**
+   * Marks a recovered staged transaction as in doubt. Any of its tries may have been sent.
+   */
+  void markInDoubt() {
     staging = Staging.IN_QUESTION;
-    branches.replaceAll(BranchState::askedBefore);
+    branches.replaceAll(BranchState::withTryInDoubt);
   }
 
   /**
-   * Whether the branches may have decided already: then the coordinator must not decide otherwise.
+   * Returns whether the transaction may already be implicitly committed. If so, only a participant's refusal may cancel it, not a cancel request or exhausted retries.
    */
-  boolean isInQuestion() {
+  boolean isInDoubt() {
     return course == Course.OPEN && staging == Staging.IN_QUESTION;
   }
 
@@ -97,18 +100,20 @@ final class CommitmentStateBuilder {
       case Fact.Staged() -> staging = Staging.ON_RECORD;
       case Fact.Decided decided -> decide(decided);
       case Fact.Tried(String branch, int attempt, Instant notBefore, String cause) ->
-          change(branch, known -> known.tried(attempt, notBefore, cause));
-      case Fact.Delivered(String branch) -> change(branch, known -> known.delivered(true));
+          change(branch, current -> current.tried(attempt, notBefore, cause));
+      case Fact.Delivered(String branch) -> change(branch, current -> current.delivered(true));
       case Fact.Parked(String branch, Phase phase, int attempts, String reason) ->
-          change(branch, known -> known.parked(attempts, reason));
+          change(branch, current -> current.parked(attempts, reason));
       case Fact.Conflicted(String branch, Phase phase, String what) ->
-          change(branch, known -> known.conflicted(what));
+          change(branch, current -> current.conflicted(what));
       case Fact.Resolved(Resolution resolution, Instant at) -> resolve(resolution);
       case Fact.Ended() -> end();
     }
   }
 
-  /** Every branch has done what was decided, though no record of its own says so. */
+  /**
+   * Applies the end record, which implies that all remaining branches acknowledged the decision.
+   */
   private void end() {
     course = course == Course.CONFIRM ? Course.DONE : Course.UNDONE;
     for (int i = 0; i < branches.size(); i++) {
@@ -135,7 +140,9 @@ final class CommitmentStateBuilder {
     }
   }
 
-  /** What is neither to be confirmed nor to be cancelled holds nothing, or is done with. */
+  /**
+   * Applies the decision. A branch in neither of its lists holds nothing or is already finished.
+   */
   private void decide(Fact.Decided decided) {
     course = decided.confirm() ? Course.CONFIRM : Course.CANCEL;
     why = decided.why();
@@ -147,13 +154,13 @@ final class CommitmentStateBuilder {
       }
     }
     for (Fact.Held held : decided.confirms()) {
-      change(held.branch(), known -> known.to(Status.CONFIRMING, "").with(held.result()));
+      change(held.branch(), current -> current.to(Status.CONFIRMING, "").with(held.result()));
     }
     for (String branch : decided.cancels()) {
       change(
           branch,
-          known ->
-              known.is(Status.CANCELLING) ? known : known.to(Status.CANCELLING, known.detail()));
+          current ->
+              current.is(Status.CANCELLING) ? current : current.to(Status.CANCELLING, current.detail()));
     }
   }
 
@@ -161,14 +168,14 @@ final class CommitmentStateBuilder {
     String note = resolution.action() + " by " + resolution.by() + ": " + resolution.why();
     change(
         resolution.branch(),
-        known ->
+        current ->
             resolution.action() == Resolution.Action.RETRY
-                ? known.to(
-                    known.phase() == Phase.CONFIRM ? Status.CONFIRMING : Status.CANCELLING, note)
-                : known
+                ? current.to(
+                    current.phase() == Phase.CONFIRM ? Status.CONFIRMING : Status.CANCELLING, note)
+                : current
                     .delivered(true)
                     .to(
-                        known.phase() == Phase.CONFIRM ? Status.CONFIRMED : Status.CANCELLED,
+                        current.phase() == Phase.CONFIRM ? Status.CONFIRMED : Status.CANCELLED,
                         note));
   }
 }

@@ -34,22 +34,22 @@ public final class CommitmentTimeline implements TimelineReader {
 
   @Override
   public Timeline read(List<LogRecord> records) throws UnreadableHistoryException {
-    CommitmentStateBuilder ledger = new CommitmentStateBuilder();
+    CommitmentStateBuilder draft = new CommitmentStateBuilder();
     List<TimelineEvent> events = new ArrayList<>();
     for (LogRecord record : records) {
       for (Fact fact : Commitment.facts(record)) {
         if (fact instanceof Fact.Ended) {
-          // The last deliveries have no records of their own.
-          ledger.branches.stream()
-              .filter(branch -> !branch.isOver())
+          // The end record implies the last acknowledgements, which are not logged separately.
+          draft.branches.stream()
+              .filter(branch -> !branch.isFinished())
               .forEach(branch -> events.add(delivered(branch)));
         }
-        ledger.apply(fact);
-        describe(fact, ledger, events);
+        draft.apply(fact);
+        describe(fact, draft, events);
       }
     }
     State course =
-        switch (ledger.course) {
+        switch (draft.course) {
           case OPEN, AGREED, CONFIRM -> State.RUNNING;
           case CANCEL -> State.UNDOING;
           case DONE -> State.DONE;
@@ -58,21 +58,23 @@ public final class CommitmentTimeline implements TimelineReader {
     return new Timeline(
         ProtocolId.of(records.getFirst()).version(),
         course,
-        ledger.why,
-        ledger.course == CommitmentState.Course.OPEN,
-        ledger.branches.stream().map(CommitmentTimeline::node).toList(),
+        draft.why,
+        draft.course == CommitmentState.Course.OPEN,
+        draft.branches.stream().map(CommitmentTimeline::node).toList(),
         events);
   }
 
-  /** Adds the events of a fact that has just been applied to the ledger. */
+  /**
+   * Adds the timeline events for a fact that has just been applied to the state.
+   */
   private static void describe(
-      Fact fact, CommitmentStateBuilder ledger, List<TimelineEvent> events) {
+      Fact fact, CommitmentStateBuilder draft, List<TimelineEvent> events) {
     switch (fact) {
       case Fact.Began began -> {
         events.add(
-            TimelineEvent.of(EventType.STARTED, "").at(began.startedAt()).until(ledger.deadline));
-        ledger.branches.forEach(branch -> events.add(added(branch.plan())));
-        if (ledger.course == CommitmentState.Course.CONFIRM) {
+            TimelineEvent.of(EventType.STARTED, "").at(began.startedAt()).until(draft.deadline));
+        draft.branches.forEach(branch -> events.add(added(branch.plan())));
+        if (draft.course == CommitmentState.Course.CONFIRM) {
           events.add(TimelineEvent.of(EventType.COMMIT, ""));
         }
       }
@@ -86,8 +88,8 @@ public final class CommitmentTimeline implements TimelineReader {
         events.add(TimelineEvent.of(type, "", decided.why()).payload(decided.value()));
       }
       case Fact.Tried(String name, int attempt, Instant next, String cause) ->
-          events.add(TimelineEvent.tried(name, branch(ledger, name).phase(), attempt, next, cause));
-      case Fact.Delivered(String name) -> events.add(delivered(branch(ledger, name)));
+          events.add(TimelineEvent.tried(name, branch(draft, name).phase(), attempt, next, cause));
+      case Fact.Delivered(String name) -> events.add(delivered(branch(draft, name)));
       case Fact.Parked(String name, Phase phase, int attempts, String why) ->
           events.add(TimelineEvent.of(EventType.PARKED, name, why).in(phase, attempts));
       case Fact.Conflicted(String name, Phase phase, String what) ->
@@ -95,14 +97,14 @@ public final class CommitmentTimeline implements TimelineReader {
       case Fact.Resolved(Resolution resolution, Instant at) ->
           events.add(TimelineEvent.resolved(resolution, at));
       case Fact.Ended() -> {
-        boolean isDone = ledger.course == CommitmentState.Course.DONE;
+        boolean isDone = draft.course == CommitmentState.Course.DONE;
         events.add(TimelineEvent.of(isDone ? EventType.ENDED_DONE : EventType.ENDED_UNDONE, ""));
       }
     }
   }
 
-  private static BranchState branch(CommitmentStateBuilder ledger, String name) {
-    return ledger.branches.get(ledger.indexOf(name));
+  private static BranchState branch(CommitmentStateBuilder draft, String name) {
+    return draft.branches.get(draft.indexOf(name));
   }
 
   private static TimelineEvent added(BranchPlan plan) {
@@ -137,6 +139,6 @@ public final class CommitmentTimeline implements TimelineReader {
         branch.attempts(),
         branch.detail(),
         branch.notBefore(),
-        branch.needsPerson() ? List.of(Action.RETRY, manual) : List.of());
+        branch.needsOperator() ? List.of(Action.RETRY, manual) : List.of());
   }
 }

@@ -5,53 +5,69 @@ import io.quorate.core.tx.machine.Resolution;
 import java.time.Instant;
 import java.util.List;
 
-/** What is known of a transaction by its records: a state is the fold of its facts. */
+/**
+ * A logged event of a transaction. Each log record contains one or more facts, and recovery rebuilds the transaction's state by applying them in order.
+ */
 sealed interface Fact {
 
-  /** It began; the first fact of every history. */
+  /**
+   * The transaction began with the encoded {@link Opening}. This is always the first fact.
+   */
   record Began(byte[] opening, Instant startedAt) implements Fact {}
 
-  /** Branches were taken in. */
+  /**
+   * Branches were added to an open transaction.
+   */
   record Added(List<BranchPlan> branches) implements Fact {}
 
   /**
-   * All branches are on record, and whether they are held decides the outcome: a decision of its
-   * own may follow, or may be lost.
+   * The staging record of a parallel commit. Once it is durable, the transaction is committed as soon as all of its branches are held, even if a crash prevents the decision from being logged.
    */
   record Staged() implements Fact {}
 
-  /** What a branch that is to be confirmed answered to its try. */
+  /**
+   * A branch to confirm, with the result of its try.
+   */
   record Held(String branch, byte[] result) {}
 
   /**
-   * The outcome is decided.
-   *
-   * @param why empty where it is confirmed
-   * @param value the caller's result
-   * @param confirms the branches to confirm; none where {@code confirm} is false
-   * @param cancels the branches to cancel: all that may hold something and are not confirmed
+   * The commit or abort decision.
+   * @param why the reason for an abort; empty for a commit
+   * @param value the result for the caller
+   * @param confirms the branches to confirm; empty for an abort
+   * @param cancels the branches to cancel: all others whose try may have taken effect
    */
   record Decided(
       boolean confirm, String why, byte[] value, List<Held> confirms, List<String> cancels)
       implements Fact {}
 
   /**
-   * Delivering the decision to a branch had an unknown outcome; it is retried at {@code notBefore}.
+   * A confirm or cancel has no known outcome yet, and is due again at {@code notBefore}.
    */
   record Tried(String branch, int attempt, Instant notBefore, String cause) implements Fact {}
 
-  /** A branch has done what was decided. */
+  /**
+   * A participant has acknowledged the confirm or cancel of a branch.
+   */
   record Delivered(String branch) implements Fact {}
 
-  /** A branch waits for an operator. */
+  /**
+   * A confirm or cancel is no longer retried, and the branch waits for an operator.
+   */
   record Parked(String branch, Phase phase, int attempts, String why) implements Fact {}
 
-  /** A participant holds the opposite of what was decided. */
+  /**
+   * A participant reported an outcome that contradicts the decision (a heuristic outcome).
+   */
   record Conflicted(String branch, Phase phase, String what) implements Fact {}
 
-  /** An operator has decided. */
+  /**
+   * An operator has resolved a parked or conflicting branch.
+   */
   record Resolved(Resolution resolution, Instant at) implements Fact {}
 
-  /** It is over. */
+  /**
+   * All branches are finished. This is always the last fact.
+   */
   record Ended() implements Fact {}
 }

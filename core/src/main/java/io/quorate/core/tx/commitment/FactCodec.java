@@ -19,8 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The bytes of facts: one byte format (1), two bytes count, then per fact one byte tag and its
- * fields in order, as {@link RecordFields} has them.
+ * The binary encoding of the facts in a log record: a one-byte format version (1), a two-byte count, and for each fact a one-byte tag followed by its fields, encoded by {@link RecordFields}.
  */
 final class FactCodec {
   private static final byte FORMAT = 1;
@@ -104,10 +103,9 @@ final class FactCodec {
   }
 
   /**
-   * Reads the facts of a record.
-   *
-   * @param offset where they begin
-   * @throws IllegalArgumentException they are cut, garbled, or of a newer version
+   * Decodes the facts of a record.
+   * @param offset the position of the format version in {@code body}
+   * @throws IllegalArgumentException if the body is truncated, corrupt or in a newer format
    */
   static List<Fact> decode(byte[] body, int offset) {
     return Bodies.read(

@@ -9,19 +9,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input that a transaction begins with: its first branches, its timeout, and whether more
- * branches may be added.
- *
- * @param timeout it is cancelled if it is not decided within that time; {@code null} for no limit
- * @param branches called at once
- * @param closed whether no more come, so that it is decided as soon as all of these are held; then
- *     there is at least one
- * @param held empty where they are to be asked. Else what each of them, in their order, has
- *     answered to its try already: then the first record is the decision to confirm them all
- * @param staged whether the transaction counts as decided, and its caller is answered, as soon as
- *     all branches are held and the log has them on disk: see the package. Only without a timeout
- *     and scopes, and for participants that can tell a later coordinator for certain whether they
- *     hold a branch
+ * The input that a transaction begins with: its first branches, its timeout, and whether more branches may be added.
+ * @param timeout the time after which an undecided transaction is cancelled, or {@code null} for no limit
+ * @param branches the initial branches, which are called immediately
+ * @param closed whether these are all the branches, so that the transaction commits as soon as they are held; requires at least one branch
+ * @param held the results of tries that the caller has already run, in branch order, or empty if the coordinator runs the tries. If present, the first log record is also the commit decision
+ * @param staged whether to use a parallel commit, as described in the package documentation. It allows neither a timeout nor scopes, and participants must be able to report reliably to a recovering coordinator whether they hold a branch
  * @hidden
  */
 public record Opening(
@@ -32,7 +25,7 @@ public record Opening(
     boolean staged) {
   private static final byte FORMAT = 1;
 
-  private static final int TO_ASK = 0;
+  private static final int UNTRIED = 0;
   private static final int HELD = 1;
   private static final int STAGED = 2;
 
@@ -64,22 +57,30 @@ public record Opening(
     }
   }
 
-  /** Of branches that are to be asked. */
+  /**
+   * Creates the input of an ordinary transaction, whose tries the coordinator runs.
+   */
   public Opening(@Nullable Duration timeout, List<BranchPlan> branches, boolean closed) {
     this(timeout, branches, closed, List.of(), false);
   }
 
-  /** Of branches that are held already. */
+  /**
+   * Returns the input of a transaction whose tries have all succeeded, with the given results.
+   */
   public static Opening held(List<BranchPlan> branches, List<byte[]> answers) {
     return new Opening(null, branches, true, answers, false);
   }
 
-  /** Of branches that are to be asked while the log takes them in. */
+  /**
+   * Returns the input of a staged transaction, whose tries run while its branches are logged.
+   */
   public static Opening staged(List<BranchPlan> branches) {
     return new Opening(null, branches, true, List.of(), true);
   }
 
-  /** As the protocol's {@code begin} takes it. */
+  /**
+   * Encodes this value as the input of {@link Commitment#begin}.
+   */
   public byte[] encode() {
     return Bodies.write(
         out -> {
@@ -91,7 +92,7 @@ public record Opening(
             out.writeInt(timeout.getNano());
           }
           write(out, branches);
-          out.writeByte(staged ? STAGED : held.isEmpty() ? TO_ASK : HELD);
+          out.writeByte(staged ? STAGED : held.isEmpty() ? UNTRIED : HELD);
           for (byte[] answer : held) {
             RecordFields.bytes(out, answer);
           }
@@ -99,9 +100,8 @@ public record Opening(
   }
 
   /**
-   * The opposite.
-   *
-   * @throws IllegalArgumentException the bytes are no opening
+   * Decodes the output of {@link #encode}.
+   * @throws IllegalArgumentException if the bytes are malformed
    */
   static Opening decode(byte[] bytes) {
     return Bodies.read(
@@ -116,15 +116,15 @@ public record Opening(
             timeout = Duration.ofSeconds(seconds, in.readInt());
           }
           List<BranchPlan> branches = branches(in);
-          int way = in.readUnsignedByte();
-          if (way > STAGED) {
-            throw new IOException("way " + way + " (expected: 0..2)");
+          int mode = in.readUnsignedByte();
+          if (mode > STAGED) {
+            throw new IOException("way " + mode + " (expected: 0..2)");
           }
-          byte[][] held = new byte[way == HELD ? branches.size() : 0][];
+          byte[][] held = new byte[mode == HELD ? branches.size() : 0][];
           for (int i = 0; i < held.length; i++) {
             held[i] = RecordFields.bytes(in);
           }
-          return new Opening(timeout, branches, closed, List.of(held), way == STAGED);
+          return new Opening(timeout, branches, closed, List.of(held), mode == STAGED);
         });
   }
 

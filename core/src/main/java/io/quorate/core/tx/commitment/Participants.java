@@ -10,37 +10,33 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the participants that hold the branches of transactions. Safe for use by many threads.
- *
+ * The protocol's interface to the participants of its transactions. Implementations must be thread-safe. Methods described as pure must be deterministic and free of side effects.
  * @hidden
  */
 public interface Participants {
 
   /**
-   * Timeout and retries for calls to a participant. Pure: always the same answer.
-   *
-   * @throws IllegalArgumentException there is none of that name; the message lists those there are
+   * Returns the timeout and retry policies for a participant. Pure.
+   * @throws IllegalArgumentException if the name is unknown; the message lists the known names
    */
   Terms terms(String participant);
 
   /**
-   * Whether something is held by a participant that answered a try like this. If not, it is neither
-   * confirmed nor cancelled: it has read only, for example. Pure.
+   * Returns whether a successful try with this result needs a confirm or cancel. If not, as after a read-only vote, the branch skips the second phase. Pure.
    */
   default boolean isHeld(String participant, byte[] result) {
     return true;
   }
 
   /**
-   * Performs one call: the only method with side effects. May block; is interrupted when the answer
-   * is no longer wanted. What it throws counts as {@link Verdict.Unknown}.
-   *
-   * @param held what the branch answered to its try; {@code null} where that is not known, and for
-   *     a try
+   * Calls a participant. This is the only method with side effects. It may block, and is interrupted when its result is no longer needed. An exception counts as {@link Verdict.Unknown}.
+   * @param held the result of the branch's try, or {@code null} if that is unknown or this call is the try
    */
   Verdict perform(BranchRef ref, BranchPlan branch, byte @Nullable [] held) throws Exception;
 
-  /** How long calls that were not sent, or are in progress, use up no attempt. Pure. */
+  /**
+   * Returns the retry window during which calls that were not sent, or that find an earlier call in progress, do not count as attempts. Pure.
+   */
   default Duration patience(String participant) {
     return Deferral.PATIENCE;
   }
@@ -53,12 +49,16 @@ public interface Participants {
    */
   default void requireReadable(BranchPlan branch, byte @Nullable [] held) {}
 
-  /** Bounds the calls to a participant: each takes a slot. */
+  /**
+   * Returns the concurrency limit for calls to a participant, if it has one.
+   */
   default Optional<CallLimit> slots(String participant) {
     return Optional.empty();
   }
 
-  /** Whether two inputs for a participant are equal in value. Pure. */
+  /**
+   * Returns whether two encoded inputs for a participant represent equal values. Pure.
+   */
   default boolean isSameInput(String participant, byte[] first, byte[] second) {
     return Arrays.equals(first, second);
   }

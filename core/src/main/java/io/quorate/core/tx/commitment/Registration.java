@@ -1,20 +1,17 @@
 package io.quorate.core.tx.commitment;
 
 /**
- * Whether the log has the branches on disk before their participants are called.
- *
+ * Determines whether branches are logged durably before their participants are called.
  * @hidden
  */
 public enum Registration {
   /**
-   * They are on disk: after a crash the next coordinator cancels them. For participants that hold a
-   * branch until the coordinator tells them the outcome. Costs an fsync before the first try.
+   * Branches are durable before they are tried, so a recovering coordinator can cancel them. This costs an fsync, and is required if participants hold a branch until they receive the decision.
    */
   FORCED,
 
   /**
-   * They may be lost in a crash: participants ask for the outcome of a transaction they hold a
-   * branch of, and treat one that the log does not know as cancelled. Costs no fsync.
+   * Branches are logged without an fsync and may be lost in a crash. Participants must look up the outcome of the branches that they hold, and treat a transaction that is missing from the log as cancelled (presumed abort).
    */
   LAZY
 }

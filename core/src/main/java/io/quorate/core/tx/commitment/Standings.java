@@ -16,9 +16,9 @@ import java.util.TreeMap;
 final class Standings {
   private Standings() {}
 
-  static Standing of(TxId tx, CommitmentStateBuilder ledger) {
+  static Standing of(TxId tx, CommitmentStateBuilder draft) {
     List<Standing.Branch> branches = new ArrayList<>();
-    for (BranchState branch : ledger.branches) {
+    for (BranchState branch : draft.branches) {
       branches.add(
           new Standing.Branch(
               branch.plan().name(),
@@ -28,7 +28,7 @@ final class Standings {
               branch.attempts(),
               branch.detail()));
     }
-    return new Standing(direction(ledger), branches, outcome(tx, ledger));
+    return new Standing(direction(draft), branches, outcome(tx, draft));
   }
 
   private static Standing.State state(BranchState branch) {
@@ -44,31 +44,35 @@ final class Standings {
     };
   }
 
-  private static Outcome.Direction direction(CommitmentStateBuilder ledger) {
-    return switch (ledger.course) {
+  private static Outcome.Direction direction(CommitmentStateBuilder draft) {
+    return switch (draft.course) {
       case OPEN, AGREED -> Outcome.Direction.UNDECIDED;
       case CONFIRM, DONE -> Outcome.Direction.FORWARD;
       case CANCEL, UNDONE -> Outcome.Direction.BACKWARD;
     };
   }
 
-  /** What a caller may be told now. */
-  static Outcome<byte[]> outcome(TxId tx, CommitmentStateBuilder ledger) {
-    return switch (ledger.course) {
-      case DONE -> done(tx, ledger);
-      case UNDONE -> new Outcome.Undone<>(tx, ledger.why);
-      case OPEN, AGREED, CONFIRM, CANCEL -> unfinished(tx, ledger);
+  /**
+   * Returns the outcome to report to a caller in the current state.
+   */
+  static Outcome<byte[]> outcome(TxId tx, CommitmentStateBuilder draft) {
+    return switch (draft.course) {
+      case DONE -> done(tx, draft);
+      case UNDONE -> new Outcome.Undone<>(tx, draft.why);
+      case OPEN, AGREED, CONFIRM, CANCEL -> unfinished(tx, draft);
     };
   }
 
-  /** What callers are told once it can only be confirmed, and when it is. */
-  static Outcome<byte[]> done(TxId tx, CommitmentStateBuilder ledger) {
-    return new Outcome.Done<>(tx, ledger.planned ? answers(ledger) : ledger.value);
+  /**
+   * Returns the outcome of a transaction that is fully confirmed or implicitly committed.
+   */
+  static Outcome<byte[]> done(TxId tx, CommitmentStateBuilder draft) {
+    return new Outcome.Done<>(tx, draft.planned ? answers(draft) : draft.value);
   }
 
-  private static byte[] answers(CommitmentStateBuilder ledger) {
+  private static byte[] answers(CommitmentStateBuilder draft) {
     Map<String, byte[]> answers = new TreeMap<>();
-    for (BranchState branch : ledger.branches) {
+    for (BranchState branch : draft.branches) {
       byte[] result = branch.result();
       if ((branch.is(Status.CONFIRMED) || branch.is(Status.HELD)) && result != null) {
         answers.put(branch.plan().name(), result);
@@ -77,19 +81,19 @@ final class Standings {
     return new Answers(answers).encode();
   }
 
-  private static Outcome<byte[]> unfinished(TxId tx, CommitmentStateBuilder ledger) {
+  private static Outcome<byte[]> unfinished(TxId tx, CommitmentStateBuilder draft) {
     BranchState parked = null;
     boolean conflict = false;
     List<String> facts = new ArrayList<>();
     List<String> waitingFor = new ArrayList<>();
-    for (BranchState branch : ledger.branches) {
+    for (BranchState branch : draft.branches) {
       String name = branch.plan().name();
       facts.add("%s: %s %s".formatted(name, branch.status(), branch.detail()).strip());
       conflict |= branch.isConflict();
-      if (parked == null && branch.needsPerson()) {
+      if (parked == null && branch.needsOperator()) {
         parked = branch;
       }
-      if (!branch.isOver() && !branch.is(Status.HELD)) {
+      if (!branch.isFinished() && !branch.is(Status.HELD)) {
         waitingFor.add(name);
       }
     }
@@ -98,6 +102,6 @@ final class Standings {
     }
     return parked != null
         ? new Outcome.Parked<>(tx, parked.plan().name(), parked.detail(), parked.attempts())
-        : new Outcome.Pending<>(tx, direction(ledger), waitingFor);
+        : new Outcome.Pending<>(tx, direction(draft), waitingFor);
   }
 }

@@ -22,13 +22,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds one transition: takes what has become known, then derives what follows from it ({@link
- * #advance}), as one record and the effects that wait for it. Lives for one call of the protocol.
+ * Builds one transition of the state machine. The protocol first applies an input, and then calls {@link #advance} to derive the decisions and calls that follow from it. The result is the next state, at most one log record, and the effects that the runtime executes after writing that record. Each instance is used once.
  */
 final class TransitionBuilder {
   private static final byte[] NOTHING = new byte[0];
 
-  final CommitmentStateBuilder ledger;
+  final CommitmentStateBuilder draft;
   final Instant now;
   final TxId tx;
   private final Participants participants;
@@ -40,10 +39,14 @@ final class TransitionBuilder {
   private final List<Fact> facts = new ArrayList<>(2);
   private final List<Effect> effects = new ArrayList<>(4);
 
-  /** Whether calls are recorded before they are made; see {@link CrashCount}. */
+  /**
+   * Whether the transaction is suspected of crashing its coordinators, so that calls are logged before they are made; see {@link CrashCount}.
+   */
   boolean isSuspect;
 
-  /** Of a transaction that is there already. */
+  /**
+   * Starts a transition from the state of a running transaction.
+   */
   TransitionBuilder(
       Participants participants, Registration registration, CommitmentState state, Instant now) {
     this(
@@ -63,7 +66,7 @@ final class TransitionBuilder {
       Registration registration,
       TxId tx,
       Epoch epoch,
-      CommitmentStateBuilder ledger,
+      CommitmentStateBuilder draft,
       int lastSeq,
       boolean wasParked,
       byte[] prefix,
@@ -72,7 +75,7 @@ final class TransitionBuilder {
     this.registration = registration;
     this.tx = tx;
     this.epoch = epoch;
-    this.ledger = ledger;
+    this.draft = draft;
     this.lastSeq = lastSeq;
     this.wasParked = wasParked;
     this.prefix = prefix;
@@ -87,135 +90,145 @@ final class TransitionBuilder {
     return participants.patience(branch.plan().participant());
   }
 
-  /** The seed of a branch's jitter. */
+  /**
+   * Returns the seed for the jitter of a branch's backoff.
+   */
   long seed(BranchState branch) {
     return tx.value().hashCode() * 31L + branch.plan().name().hashCode();
   }
 
   void park(BranchState branch, int attempts, String why) {
     String name = branch.plan().name();
-    note(new Fact.Parked(name, branch.phase(), attempts, why));
+    addFact(new Fact.Parked(name, branch.phase(), attempts, why));
     emit(new TxEvent.Parked(tx, name, why, attempts));
   }
 
   /** Resets the crash count of a branch whose call has returned. */
-  void returned(BranchState branch) {
+  void resetCrashCount(BranchState branch) {
     if (branch.crashes().isCounting()) {
-      note(new Fact.Tried(branch.plan().name(), branch.attempts(), now, CrashCount.RETURNED));
+      addFact(new Fact.Tried(branch.plan().name(), branch.attempts(), now, CrashCount.RETURNED));
     }
   }
 
-  /** It begins; {@code opening} is what {@code input} says. */
+  /**
+   * Begins the transaction. {@code opening} is the decoded form of {@code input}.
+   */
   void begin(Opening opening, byte[] input) {
     facts.add(new Fact.Began(input, now));
-    ledger.begin(opening, now);
+    draft.begin(opening, now);
   }
 
-  void note(Fact fact) {
+  void addFact(Fact fact) {
     facts.add(fact);
-    ledger.apply(fact);
+    draft.apply(fact);
   }
 
   void emit(TxEvent event) {
     effects.add(new Effect.Emit(event));
   }
 
-  /** Decides to cancel all branches. */
+  /**
+   * Decides to abort. Every branch whose try may have been sent is cancelled, even if it has not responded, because the try may have taken effect.
+   */
   void cancel(String why) {
     List<String> cancels = new ArrayList<>();
-    for (BranchState branch : ledger.branches) {
+    for (BranchState branch : draft.branches) {
       if ((branch.is(Status.ASKED) && !branch.isUnsent())
           || branch.is(Status.HELD)
           || branch.is(Status.CANCELLING)) {
         cancels.add(branch.plan().name());
       }
     }
-    note(new Fact.Decided(false, why, NOTHING, List.of(), cancels));
+    addFact(new Fact.Decided(false, why, NOTHING, List.of(), cancels));
     emit(new TxEvent.Decided(tx, false, why));
   }
 
-  /** Cancels the branches of a scope; all, if it is that of the transaction. */
-  void letGo(String scope, String why) {
+  /**
+   * Cancels the branches of a nested scope, or the whole transaction if {@code scope} is empty.
+   */
+  void cancelScope(String scope, String why) {
     if (scope.isEmpty()) {
       cancel(why);
       return;
     }
-    ledger.letGo.add(scope);
-    for (int i = 0; i < ledger.branches.size(); i++) {
-      BranchState branch = ledger.branches.get(i);
+    draft.cancelledScopes.add(scope);
+    for (int i = 0; i < draft.branches.size(); i++) {
+      BranchState branch = draft.branches.get(i);
       if (branch.plan().isWithin(scope) && (branch.is(Status.ASKED) || branch.is(Status.HELD))) {
-        ledger.branches.set(
+        draft.branches.set(
             i, branch.to(branch.isUnsent() ? Status.NOTHING : Status.CANCELLING, why));
       }
     }
   }
 
-  /** What follows from all that is known now. */
+  /**
+   * Makes the decisions and starts the calls that the state allows, and returns the transition.
+   */
   Transition<CommitmentState> advance() {
-    if (ledger.course == Course.AGREED) {
+    if (draft.course == Course.AGREED) {
       confirm();
-    } else if (ledger.course == Course.OPEN) {
-      goOn();
+    } else if (draft.course == Course.OPEN) {
+      advanceUndecided();
     }
-    boolean over = true;
-    for (int i = 0; i < ledger.branches.size(); i++) {
-      BranchState branch = ledger.branches.get(i);
+    boolean allFinished = true;
+    for (int i = 0; i < draft.branches.size(); i++) {
+      BranchState branch = draft.branches.get(i);
       if (branch.is(Status.CONFIRMING)) {
-        callIfFree(i, Phase.CONFIRM);
+        callIfDue(i, Phase.CONFIRM);
       } else if (branch.is(Status.CANCELLING)) {
-        callIfFree(i, Phase.CANCEL);
+        callIfDue(i, Phase.CANCEL);
       }
-      over &= branch.isOver();
+      allFinished &= branch.isFinished();
     }
-    if (over && (ledger.course == Course.CONFIRM || ledger.course == Course.CANCEL)) {
+    if (allFinished && (draft.course == Course.CONFIRM || draft.course == Course.CANCEL)) {
       end();
     }
     return finish();
   }
 
   /**
-   * While it is open: calls the branches that were not called yet, and decides if nothing is left
-   * to wait for.
+   * Runs the first phase: enforces the deadline, starts the tries that are due, and commits once the transaction is closed and no try is outstanding.
    */
-  private void goOn() {
-    if (ledger.deadline != null && !now.isBefore(ledger.deadline)) {
-      cancel("not decided by its deadline, " + ledger.deadline);
+  private void advanceUndecided() {
+    if (draft.deadline != null && !now.isBefore(draft.deadline)) {
+      cancel("not decided by its deadline, " + draft.deadline);
       return;
     }
-    boolean waits = !ledger.closed;
+    boolean waits = !draft.closed;
     boolean allHeld = true;
-    for (int i = 0; i < ledger.branches.size(); i++) {
-      BranchState branch = ledger.branches.get(i);
+    for (int i = 0; i < draft.branches.size(); i++) {
+      BranchState branch = draft.branches.get(i);
       allHeld &= branch.is(Status.HELD);
       if (branch.is(Status.ASKED)) {
         waits = true;
-        callIfFree(i, Phase.TRY);
+        callIfDue(i, Phase.TRY);
       }
     }
     if (waits) {
-      if (ledger.staging == Staging.PLANNED && lastSeq >= 0) {
-        note(new Fact.Staged());
+      if (draft.staging == Staging.PLANNED && lastSeq >= 0) {
+        addFact(new Fact.Staged());
       }
-    } else if (allHeld && ledger.staging == Staging.ON_RECORD) {
-      agree();
+    } else if (allHeld && draft.staging == Staging.ON_RECORD) {
+      commitImplicitly();
     } else {
       confirm();
     }
   }
 
   /**
-   * All are held, and the log has them all: a recovering coordinator would come to the same
-   * decision. So the caller need not wait until the decision has a record too.
+   * Reports the commit of a staged transaction before the decision is logged.
+   * 
+   * <p>The staging record is durable and all branches are held, so a recovering coordinator would query the participants and also commit (parallel commits; Taft et al., 2020). The confirms must still wait for the decision record, which the next transition writes. A confirmed branch is no longer held, and without that record recovery could mistake it for a failed try and cancel the others.
    */
-  private void agree() {
-    ledger.course = Course.AGREED;
-    effects.add(new Effect.Answer(Standings.done(tx, ledger)));
+  private void commitImplicitly() {
+    draft.course = Course.AGREED;
+    effects.add(new Effect.Answer(Standings.done(tx, draft)));
   }
 
   private void confirm() {
-    List<Fact.Held> confirms = new ArrayList<>(ledger.branches.size());
+    List<Fact.Held> confirms = new ArrayList<>(draft.branches.size());
     List<String> cancels = new ArrayList<>(0);
-    for (BranchState branch : ledger.branches) {
+    for (BranchState branch : draft.branches) {
       if (branch.is(Status.HELD)) {
         byte[] result = branch.result();
         confirms.add(new Fact.Held(branch.plan().name(), result == null ? NOTHING : result));
@@ -223,12 +236,12 @@ final class TransitionBuilder {
         cancels.add(branch.plan().name());
       }
     }
-    note(new Fact.Decided(true, "", ledger.value, confirms, cancels));
+    addFact(new Fact.Decided(true, "", draft.value, confirms, cancels));
     emit(new TxEvent.Decided(tx, true, "all branches are held"));
   }
 
-  private void callIfFree(int at, Phase phase) {
-    BranchState branch = ledger.branches.get(at);
+  private void callIfDue(int at, Phase phase) {
+    BranchState branch = draft.branches.get(at);
     Instant notBefore = branch.notBefore();
     if (branch.call() != null || (notBefore != null && notBefore.isAfter(now))) {
       return;
@@ -238,25 +251,27 @@ final class TransitionBuilder {
     }
     BranchRef ref =
         new BranchRef(
-            tx, branch.plan().name(), phase, branch.attempts() + 1, epoch, ledger.startedAt);
+            tx, branch.plan().name(), phase, branch.attempts() + 1, epoch, draft.startedAt);
     Call call = new Call(ref, terms(branch).timeout());
-    ledger.branches.set(at, ledger.branches.get(at).called(call));
+    draft.branches.set(at, draft.branches.get(at).called(call));
     emit(new TxEvent.Called(tx, ref));
     effects.add(new Effect.Start(call));
   }
 
-  /** Applies the branch's {@link CrashCount}. Tries need none: a crash cancels them. */
+  /**
+   * Returns whether the branch's {@link CrashCount} allows a confirm or cancel now. Tries are not counted, because recovery cancels an undecided transaction unless it is staged.
+   */
   private boolean mayCall(BranchState branch) {
     String name = branch.plan().name();
     return switch (branch.crashes().next(isSuspect)) {
       case CALL -> true;
       case RECORD_AND_CALL -> {
-        note(new Fact.Tried(name, branch.attempts(), now, CrashCount.CALLING));
+        addFact(new Fact.Tried(name, branch.attempts(), now, CrashCount.CALLING));
         yield true;
       }
       case BACK_OFF -> {
         Instant at = now.plus(branch.crashes().backoff(seed(branch)));
-        note(new Fact.Tried(name, branch.attempts(), at, CrashCount.BACKING_OFF));
+        addFact(new Fact.Tried(name, branch.attempts(), at, CrashCount.BACKING_OFF));
         yield false;
       }
       case PARK -> {
@@ -267,22 +282,24 @@ final class TransitionBuilder {
   }
 
   private void end() {
-    note(new Fact.Ended());
-    emit(new TxEvent.Ended(tx, ledger.course == Course.DONE));
-    effects.add(new Effect.Answer(Standings.outcome(tx, ledger)));
+    addFact(new Fact.Ended());
+    emit(new TxEvent.Ended(tx, draft.course == Course.DONE));
+    effects.add(new Effect.Answer(Standings.outcome(tx, draft)));
   }
 
-  /** Makes the transition from what has been noted so far. */
+  /**
+   * Builds the transition from the facts and effects collected so far.
+   */
   Transition<CommitmentState> finish() {
-    boolean ended = ledger.isEnded();
+    boolean ended = draft.isEnded();
     Instant wakeAt = ended ? null : wakeAt();
-    boolean goesOn = goesOn();
-    boolean stuck = !ended && !goesOn && wakeAt == null && isStuck();
+    boolean needsFollowUp = needsFollowUp();
+    boolean stuck = !ended && !needsFollowUp && wakeAt == null && isStuck();
     if (stuck && !wasParked) {
-      effects.add(new Effect.Answer(Standings.outcome(tx, ledger)));
-      if (facts.isEmpty() && ledger.course != Course.OPEN) {
-        // The last delivery says nothing new, but the log has to say that the transaction waits for
-        // an operator.
+      effects.add(new Effect.Answer(Standings.outcome(tx, draft)));
+      if (facts.isEmpty() && draft.course != Course.OPEN) {
+        // An acknowledgement normally gets no record of its own, but here one is needed to mark
+        // the transaction as parked in the log.
         writeDeliveries();
       }
     }
@@ -290,7 +307,7 @@ final class TransitionBuilder {
     List<LogRecord> records = List.of();
     if (!facts.isEmpty()) {
       seq++;
-      if (!ended && ledger.course != Course.OPEN) {
+      if (!ended && draft.course != Course.OPEN) {
         writeDeliveries();
       }
       records = List.of(record(seq, wakeAt, stuck));
@@ -298,7 +315,7 @@ final class TransitionBuilder {
     if (wakeAt != null) {
       effects.add(new Effect.WakeAt(wakeAt));
     }
-    if (goesOn) {
+    if (needsFollowUp) {
       effects.addFirst(new Effect.GoOn());
     }
     CommitmentState next =
@@ -306,44 +323,44 @@ final class TransitionBuilder {
             tx,
             epoch,
             seq,
-            ledger.startedAt,
-            ledger.deadline,
-            ledger.planned,
-            ledger.closed,
-            ledger.staging,
-            ledger.value,
-            List.copyOf(ledger.branches),
-            Set.copyOf(ledger.letGo),
-            ledger.course,
-            ledger.why,
+            draft.startedAt,
+            draft.deadline,
+            draft.planned,
+            draft.closed,
+            draft.staging,
+            draft.value,
+            List.copyOf(draft.branches),
+            Set.copyOf(draft.cancelledScopes),
+            draft.course,
+            draft.why,
             stuck);
     return new Transition<>(next, records, effects);
   }
 
   /**
-   * That a branch has done what was decided needs no record of its own: if that is lost, the
-   * decision is delivered again. But the next record includes it, so that while one participant is
-   * unavailable for days, recovery does not repeat the calls to all others.
+   * Piggybacks unlogged acknowledgements on the record being written. Losing one is safe, because confirm and cancel are idempotent. Logging them keeps recovery from calling all participants again while one of them has a long outage.
    */
   private void writeDeliveries() {
-    for (int i = 0; i < ledger.branches.size(); i++) {
-      BranchState branch = ledger.branches.get(i);
-      if (branch.unwritten()) {
+    for (int i = 0; i < draft.branches.size(); i++) {
+      BranchState branch = draft.branches.get(i);
+      if (branch.deliveryUnlogged()) {
         facts.add(new Fact.Delivered(branch.plan().name()));
-        ledger.branches.set(i, branch.written());
+        draft.branches.set(i, branch.written());
       }
     }
   }
 
-  /** Whether there is something to write that nothing has to wait for. */
-  private boolean goesOn() {
-    return ledger.course == Course.AGREED
-        || (ledger.course == Course.OPEN && ledger.staging == Staging.PLANNED);
+  /**
+   * Returns whether another transition must follow immediately, to write the staging or decision record of a staged commit. Writing it separately keeps its fsync from delaying this transition's effects.
+   */
+  private boolean needsFollowUp() {
+    return draft.course == Course.AGREED
+        || (draft.course == Course.OPEN && draft.staging == Staging.PLANNED);
   }
 
   private @Nullable Instant wakeAt() {
-    Instant earliest = ledger.course == Course.OPEN ? ledger.deadline : null;
-    for (BranchState branch : ledger.branches) {
+    Instant earliest = draft.course == Course.OPEN ? draft.deadline : null;
+    for (BranchState branch : draft.branches) {
       Instant notBefore = branch.notBefore();
       if (notBefore != null
           && branch.call() == null
@@ -354,22 +371,24 @@ final class TransitionBuilder {
     return earliest;
   }
 
-  /** It waits for no answer and no time, but an operator can continue it. */
+  /**
+   * Returns whether no call is in flight and at least one branch needs an operator.
+   */
   private boolean isStuck() {
-    boolean person = false;
-    for (BranchState branch : ledger.branches) {
+    boolean anyNeedsOperator = false;
+    for (BranchState branch : draft.branches) {
       if (branch.call() != null) {
         return false;
       }
-      person |= branch.needsPerson();
+      anyNeedsOperator |= branch.needsOperator();
     }
-    return person;
+    return anyNeedsOperator;
   }
 
   private LogRecord record(int seq, @Nullable Instant wakeAt, boolean stuck) {
     LogRecord.Kind kind = kind(seq, stuck);
-    // Undecided, it has no due time: if its coordinator stops, the next one cancels it.
-    boolean waits = ledger.course != Course.OPEN && isWaitingForTimeOnly();
+    // An undecided transaction gets no due time, so that recovery handles it without delay.
+    boolean waits = draft.course != Course.OPEN && isWaitingForTimeOnly();
     boolean isForced = false;
     for (Fact fact : facts) {
       isForced |= isForced(fact);
@@ -385,7 +404,7 @@ final class TransitionBuilder {
   }
 
   private boolean isWaitingForTimeOnly() {
-    for (BranchState branch : ledger.branches) {
+    for (BranchState branch : draft.branches) {
       if (branch.call() != null) {
         return false;
       }
@@ -397,7 +416,7 @@ final class TransitionBuilder {
     if (seq == 0) {
       return LogRecord.Kind.BEGIN;
     }
-    if (ledger.isEnded()) {
+    if (draft.isEnded()) {
       return LogRecord.Kind.END;
     }
     if (stuck) {
@@ -414,35 +433,42 @@ final class TransitionBuilder {
     return LogRecord.Kind.STEP;
   }
 
+  /**
+   * Returns whether a fact must be fsynced before the transition's effects run.
+   * 
+   * <p>Atomicity requires that recovery reaches the same decision as the one that any participant has received. Recovery cancels a transaction without a decision record (presumed abort; Mohan, Lindsay and Obermarck, 1986). A commit decision must therefore be durable before the first confirm, or a crash could leave one branch confirmed and the others cancelled. An abort decision may be lost, because recovery repeats it. Once a staging record exists, recovery no longer presumes an abort, so both decisions need an fsync.
+   */
   private boolean isForced(Fact fact) {
     return switch (fact) {
       case Fact.Began began ->
-          ledger.course == Course.CONFIRM
-              || (registration == Registration.FORCED && !ledger.branches.isEmpty());
+          draft.course == Course.CONFIRM
+              || (registration == Registration.FORCED && !draft.branches.isEmpty());
       case Fact.Added added -> registration == Registration.FORCED;
-      // Without this record the next coordinator cancels, as was decided; unless the branches
-      // decide.
       case Fact.Decided decided ->
           !decided.confirms().isEmpty()
-              || ledger.staging == Staging.ON_RECORD
-              || ledger.staging == Staging.IN_QUESTION;
+              || draft.staging == Staging.ON_RECORD
+              || draft.staging == Staging.IN_QUESTION;
       case Fact.Staged staged -> true;
       case Fact.Tried tried -> CrashCount.isForced(tried.cause());
       case Fact.Delivered delivered -> false;
       case Fact.Parked parked -> true;
       case Fact.Conflicted conflicted -> true;
       case Fact.Resolved resolved -> true;
-      // Lost, the branches are told once more, and answer the same.
+      // If the end record is lost, recovery repeats the confirms or cancels, which are idempotent.
       case Fact.Ended ended -> false;
     };
   }
 
-  /** Whether something is held by a branch that has answered its try. */
+  /**
+   * Returns whether a successful try with this result needs a confirm or cancel.
+   */
   boolean isHeld(BranchState branch, byte[] result) {
     return participants.isHeld(branch.plan().participant(), result);
   }
 
-  /** An outcome for those who wait now. */
+  /**
+   * Reports an outcome to the callers that are currently waiting.
+   */
   void answer(Outcome<byte[]> outcome) {
     effects.add(new Effect.Answer(outcome));
   }

@@ -27,14 +27,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One transaction driven by hand: no log, no thread, no clock but {@link #pass}. */
-final class Hand {
+/**
+ * Drives one transaction through the protocol step by step, without a real log or threads. Time moves only through {@link #advanceTime}.
+ */
+final class TxDriver {
   static final TxId TX = new TxId("tx/1");
   static final Verdict OK = new Verdict.Ok(new byte[] {7});
   static final Verdict NO = new Verdict.No("no");
   static final Verdict LOST = new Verdict.Unknown("lost");
 
-  /** What a participant answers that has only read. */
+  /**
+   * The vote of a read-only participant.
+   */
   static final Verdict READ_ONLY = new Verdict.Ok(new byte[0]);
 
   private static final Participants ANY =
@@ -62,47 +66,51 @@ final class Hand {
 
   private final Commitment protocol;
   private final List<LogRecord> history = new ArrayList<>();
-  private final Map<String, Call> out = new TreeMap<>();
-  private final List<Outcome<byte[]>> told = new ArrayList<>();
+  private final Map<String, Call> inFlight = new TreeMap<>();
+  private final List<Outcome<byte[]>> outcomes = new ArrayList<>();
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private long epoch = 1;
   private @Nullable Instant wakeAt;
   private CommitmentState state;
 
-  private Hand(Registration registration, Opening opening) {
+  private TxDriver(Registration registration, Opening opening) {
     protocol =
         (Commitment)
             Commitment.protocol(new ProtocolId("tcc", "transaction", 1), registration, ANY);
     Transition<CommitmentState> begun =
         protocol.begin(TX, opening.encode(), epoch(), now, Map.of());
     state = begun.next();
-    settle(begun);
+    apply(begun);
   }
 
-  static Hand closed(String... branches) {
-    return new Hand(Registration.FORCED, new Opening(null, plans(branches), true));
+  static TxDriver closed(String... branches) {
+    return new TxDriver(Registration.FORCED, new Opening(null, plans(branches), true));
   }
 
-  /** Whose branches were all held before it began. */
-  static Hand held(String... branches) {
+  /**
+   * Begins a transaction whose tries have all succeeded already.
+   */
+  static TxDriver held(String... branches) {
     List<byte[]> held = new ArrayList<>();
     for (String branch : branches) {
       held.add(branch.getBytes(StandardCharsets.UTF_8));
     }
-    return new Hand(Registration.LAZY, Opening.held(plans(branches), held));
+    return new TxDriver(Registration.LAZY, Opening.held(plans(branches), held));
   }
 
-  static Hand lazy(String... branches) {
-    return new Hand(Registration.LAZY, new Opening(null, plans(branches), true));
+  static TxDriver lazy(String... branches) {
+    return new TxDriver(Registration.LAZY, new Opening(null, plans(branches), true));
   }
 
-  /** Whose branches decide once the log has them. */
-  static Hand staged(String... branches) {
-    return new Hand(Registration.LAZY, Opening.staged(plans(branches)));
+  /**
+   * Begins a transaction that uses a staged (parallel) commit.
+   */
+  static TxDriver staged(String... branches) {
+    return new TxDriver(Registration.LAZY, Opening.staged(plans(branches)));
   }
 
-  static Hand open(Duration timeout) {
-    return new Hand(Registration.FORCED, new Opening(timeout, List.of(), false));
+  static TxDriver open(Duration timeout) {
+    return new TxDriver(Registration.FORCED, new Opening(timeout, List.of(), false));
   }
 
   static List<BranchPlan> plans(String... branches) {
@@ -117,7 +125,7 @@ final class Hand {
     return new Epoch("me", epoch);
   }
 
-  private void settle(Transition<CommitmentState> transition) {
+  private void apply(Transition<CommitmentState> transition) {
     state = transition.next();
     if (transition.records().isEmpty() && transition.effects().isEmpty()) {
       return;
@@ -126,81 +134,89 @@ final class Hand {
     wakeAt = null;
     for (Effect effect : transition.effects()) {
       switch (effect) {
-        case Effect.Start(Call call) -> out.put(call.ref().branch(), call);
+        case Effect.Start(Call call) -> inFlight.put(call.ref().branch(), call);
         case Effect.WakeAt(Instant at) -> wakeAt = at;
         case Effect.GoOn goOn -> wakeAt = now;
-        case Effect.Answer(Outcome<byte[]> outcome) -> told.add(outcome);
+        case Effect.Answer(Outcome<byte[]> outcome) -> outcomes.add(outcome);
         case Effect.Emit emit -> {}
       }
     }
   }
 
-  private Hand take(Input input) {
-    settle(protocol.step(state, input, Map.of()));
+  private TxDriver process(Input input) {
+    apply(protocol.step(state, input, Map.of()));
     return this;
   }
 
-  Hand reply(String branch, Verdict verdict) {
-    return take(new Input.Reply(requireNonNull(out.remove(branch), branch), verdict, now));
+  TxDriver reply(String branch, Verdict verdict) {
+    return process(new Input.Reply(requireNonNull(inFlight.remove(branch), branch), verdict, now));
   }
 
   /** Delivers a reply three times: twice before the backoff has passed, and once after it. */
-  Hand replyRepeatedly(String branch, Verdict verdict, Duration backoff) {
-    Call call = requireNonNull(out.get(branch), branch);
-    reply(branch, verdict).take(new Input.Reply(call, verdict, now)).pass(backoff);
-    return take(new Input.Reply(call, verdict, now));
+  TxDriver replyRepeatedly(String branch, Verdict verdict, Duration backoff) {
+    Call call = requireNonNull(inFlight.get(branch), branch);
+    reply(branch, verdict).process(new Input.Reply(call, verdict, now)).advanceTime(backoff);
+    return process(new Input.Reply(call, verdict, now));
   }
 
-  Hand ask(Ask ask) {
-    return take(new Input.Request(ask.encode(), now));
+  TxDriver ask(Ask ask) {
+    return process(new Input.Request(ask.encode(), now));
   }
 
-  Hand cancel() {
-    return take(new Input.Cancel("changed my mind", now));
+  TxDriver cancel() {
+    return process(new Input.Cancel("changed my mind", now));
   }
 
-  Hand resolve(String branch, Resolution.Action action) {
-    return take(new Input.Resolve(new Resolution(branch, action, "ann", "ticket 88"), now));
+  TxDriver resolve(String branch, Resolution.Action action) {
+    return process(new Input.Resolve(new Resolution(branch, action, "ann", "ticket 88"), now));
   }
 
-  Hand pass(Duration duration) {
+  TxDriver advanceTime(Duration duration) {
     now = now.plus(duration);
-    return wakeAt == null || wakeAt.isAfter(now) ? this : take(new Input.Tick(now));
+    return wakeAt == null || wakeAt.isAfter(now) ? this : process(new Input.Tick(now));
   }
 
-  /** As {@link #restart}, after several coordinators without progress. */
-  Hand restartRepeatedly() throws UnreadableHistoryException {
-    out.clear();
+  /**
+   * Like {@link #restart}, but as if several coordinators had crashed without making progress.
+   */
+  TxDriver restartRepeatedly() throws UnreadableHistoryException {
+    inFlight.clear();
     epoch++;
-    settle(protocol.recoverSuspect(new Recovery(history, epoch(), now, true), Map.of()));
+    apply(protocol.recoverSuspect(new Recovery(history, epoch(), now, true), Map.of()));
     return this;
   }
 
   /** The coordinator dies with all its records on disk, and another one takes over. */
-  Hand restart() throws UnreadableHistoryException {
-    out.clear();
+  TxDriver restart() throws UnreadableHistoryException {
+    inFlight.clear();
     epoch++;
-    settle(protocol.recover(new Recovery(history, epoch(), now, true), Map.of()));
+    apply(protocol.recover(new Recovery(history, epoch(), now, true), Map.of()));
     return this;
   }
 
-  /** The calls that are out: their phases and branches. */
+  /**
+   * Returns the phase and branch of each call in flight.
+   */
   List<String> calls() {
-    return out.values().stream()
+    return inFlight.values().stream()
         .map(call -> call.ref().phase() + " " + call.ref().branch())
         .toList();
   }
 
-  /** The kinds of all records, those that need no fsync with a question mark. */
+  /**
+   * Returns the kind of each log record, followed by a question mark if it needs no fsync.
+   */
   List<String> records() {
     return history.stream()
         .map(record -> record.kind() + (record.force() == LogRecord.Force.LAZY ? "?" : ""))
         .toList();
   }
 
-  /** What callers were told. */
-  List<Outcome<byte[]>> told() {
-    return told;
+  /**
+   * Returns the outcomes reported to callers so far.
+   */
+  List<Outcome<byte[]>> outcomes() {
+    return outcomes;
   }
 
   Standing standing() {

@@ -1,0 +1,199 @@
+package io.quorate.core.tx.commitment;
+
+import io.quorate.core.internal.tx.Deferral;
+import io.quorate.core.internal.tx.UnstorableResultException;
+import io.quorate.core.retry.Retry;
+import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.commitment.BranchState.Status;
+import io.quorate.core.tx.machine.Call;
+import io.quorate.core.tx.machine.TxEvent;
+import java.time.Duration;
+
+/**
+ * Applies a participant's response to the state of its branch.
+ *
+ * <pre>
+ *   verdict    response to a try              response to a confirm or cancel
+ *   Ok         held, or read-only             the branch is finished
+ *   No         cancel the branch's scope      park for an operator
+ *   Conflict   cancel the branch's scope      report a hazard
+ *   Unknown    retry, then cancel the scope   retry, then park for an operator
+ *   Ongoing    poll again                     poll again
+ * </pre>
+ *
+ * <p>A call that was not sent, or that finds an earlier call in progress, is repeated without
+ * counting as an attempt; see {@link Deferral}. A try whose result cannot be stored is not retried.
+ *
+ * <p>If a branch is cancelled while its try is in flight, the cancel is sent after the try returns
+ * or times out. It is skipped only if the try certainly had no effect.
+ */
+final class ResponseHandler {
+  private static final Duration POLL_MIN = Duration.ofMillis(10);
+  private static final Duration POLL_MAX = Duration.ofDays(1);
+
+  /**
+   * The number of attempts after which a confirm or cancel that is still reported as in progress is parked. By then the response is more likely to be a permanent refusal.
+   */
+  private static final int IN_PROGRESS_MAX = 20;
+
+  private final TransitionBuilder transition;
+
+  ResponseHandler(TransitionBuilder transition) {
+    this.transition = transition;
+  }
+
+  /**
+   * Handles the response to the in-flight call of the branch at the given index.
+   */
+  void handle(int index, Call call, Verdict response) {
+    set(index, transition.draft.branches.get(index).called(null));
+    transition.resetCrashCount(transition.draft.branches.get(index));
+    boolean isLate = call.ref().phase() == Phase.TRY && !branch(index).is(Status.ASKED);
+    Verdict verdict = response;
+    if (!isLate && response instanceof Verdict.Unknown unknown && Deferral.appliesTo(unknown)) {
+      if (defer(index, call, unknown)) {
+        return;
+      }
+      verdict =
+          branch(index).isUnsent() ? new Verdict.No(unknown.cause()) : Deferral.exhausted(unknown);
+    }
+    transition.emit(new TxEvent.Answered(transition.tx, call.ref(), verdict));
+    if (call.ref().phase() != Phase.TRY) {
+      boolean isInProgress = response instanceof Verdict.Unknown unknown && unknown.isInProgress();
+      onDecisionResponse(index, call, verdict, isInProgress);
+    } else if (isLate) {
+      onLateTryResponse(index, branch(index), verdict);
+    } else {
+      onTryResponse(index, branch(index), call, verdict);
+    }
+  }
+
+  /**
+   * Schedules the same attempt again. Returns false if the retry window has expired.
+   */
+  private boolean defer(int index, Call call, Verdict.Unknown verdict) {
+    BranchState branch = branch(index);
+    Deferral series = branch.deferral().plus(verdict, transition.now);
+    Duration backoff = series.backoff(verdict, transition.now, transition.patience(branch), transition.seed(branch));
+    set(
+        index,
+        branch.deferred(series, backoff == null ? null : transition.now.plus(backoff), verdict.cause()));
+    if (backoff != null) {
+      transition.emit(new TxEvent.Answered(transition.tx, call.ref(), verdict));
+      transition.emit(new TxEvent.RetryScheduled(transition.tx, call.ref(), backoff, verdict.cause()));
+    }
+    return backoff != null;
+  }
+
+  private BranchState branch(int index) {
+    return transition.draft.branches.get(index);
+  }
+
+  private void set(int index, BranchState branch) {
+    transition.draft.branches.set(index, branch);
+  }
+
+  private void onTryResponse(int index, BranchState branch, Call call, Verdict verdict) {
+    String name = branch.plan().name();
+    switch (verdict) {
+      case Verdict.Ok(byte[] result) ->
+          set(
+              index,
+              transition.isHeld(branch, result)
+                  ? branch.to(Status.HELD, "").with(result)
+                  : branch.to(Status.NOTHING, "holds nothing"));
+      case Verdict.No(String reason) -> onTryRefused(index, branch, name + " refused: " + reason);
+      case Verdict.Conflict(String fact) -> onTryRefused(index, branch, name + " is in conflict: " + fact);
+      case Verdict.Unknown unknown -> {
+        String cause = unknown.cause();
+        int attempt = call.ref().attempt();
+        // A staged transaction that is in doubt may already have been reported as committed. An
+        // unreachable participant must not abort it, so the try is retried without limit.
+        boolean inDoubt = transition.draft.isInDoubt();
+        Terms terms = transition.terms(branch);
+        Retry tries = inDoubt ? terms.deliveries() : terms.tries();
+        if (inDoubt
+            || (tries.allowsAfter(attempt) && !UnstorableResultException.isReportedBy(unknown))) {
+          set(index, branch.tried(attempt, transition.now.plus(pause(tries, call, cause)), cause));
+        } else {
+          set(index, branch.tried(attempt, transition.now, cause));
+          transition.cancelScope(
+              branch.plan().scope(),
+              "%s has no known outcome after %d attempts: %s".formatted(name, attempt, cause));
+        }
+      }
+      case Verdict.Ongoing(Duration pollAfter) ->
+          set(
+              index,
+              branch.tried(branch.attempts(), transition.now.plus(poll(pollAfter)), "still in progress"));
+    }
+  }
+
+  /**
+   * Handles a refused try by cancelling its scope. The refusing branch needs a cancel only if an earlier attempt had an unknown outcome: that request may still arrive, and would create a reservation that is never released.
+   */
+  private void onTryRefused(int index, BranchState branch, String why) {
+    set(index, branch.to(branch.tryInDoubt() ? Status.CANCELLING : Status.NOTHING, why));
+    transition.cancelScope(branch.plan().scope(), why);
+  }
+
+  /**
+   * Handles the response to a try whose branch was cancelled while the call was in flight.
+   */
+  private void onLateTryResponse(int index, BranchState branch, Verdict verdict) {
+    switch (verdict) {
+      case Verdict.Ok(byte[] result) -> set(index, branch.with(result));
+      case Verdict.No no -> {
+        if (!branch.tryInDoubt()) {
+          set(index, branch.to(Status.NOTHING, "refused: " + no.reason()));
+        }
+      }
+      case Verdict.Conflict conflict -> {}
+      case Verdict.Unknown unknown -> {
+        if (unknown.isNotSent() && !branch.tryInDoubt()) {
+          set(index, branch.to(Status.NOTHING, unknown.cause()));
+        }
+      }
+      case Verdict.Ongoing ongoing -> {}
+    }
+  }
+
+  private void onDecisionResponse(int index, Call call, Verdict verdict, boolean isInProgress) {
+    BranchState branch = branch(index);
+    String name = branch.plan().name();
+    int attempt = call.ref().attempt();
+    switch (verdict) {
+      case Verdict.Ok ok -> set(index, branch.delivered(false));
+      case Verdict.No(String reason) -> transition.park(branch, attempt, "refused: " + reason);
+      case Verdict.Conflict(String fact) ->
+          transition.addFact(new Fact.Conflicted(name, call.ref().phase(), fact));
+      case Verdict.Unknown unknown -> {
+        String cause = unknown.cause();
+        Retry deliveries = transition.terms(branch).deliveries();
+        if (deliveries.allowsAfter(attempt) && (!isInProgress || attempt < IN_PROGRESS_MAX)) {
+          transition.addFact(
+              new Fact.Tried(name, attempt, transition.now.plus(pause(deliveries, call, cause)), cause));
+        } else {
+          transition.park(branch, attempt, cause);
+        }
+      }
+      case Verdict.Ongoing(Duration pollAfter) ->
+          transition.addFact(
+              new Fact.Tried(
+                  name, branch.attempts(), transition.now.plus(poll(pollAfter)), "still in progress"));
+    }
+  }
+
+  private Duration pause(Retry retry, Call call, String cause) {
+    long seed = transition.tx.value().hashCode() * 31L + call.ref().branch().hashCode();
+    Duration pause = new Verdict.Unknown(cause).pause(retry.pauseAfter(call.ref().attempt(), seed));
+    transition.emit(new TxEvent.RetryScheduled(transition.tx, call.ref(), pause, cause));
+    return pause;
+  }
+
+  private static Duration poll(Duration requested) {
+    Duration pause = requested.compareTo(POLL_MIN) < 0 ? POLL_MIN : requested;
+    return pause.compareTo(POLL_MAX) > 0 ? POLL_MAX : pause;
+  }
+}
