@@ -4,8 +4,10 @@ import io.quorate.core.tx.Verdict;
 import java.sql.SQLException;
 import javax.transaction.xa.XAResource;
 
-/** The home of an XA resource whose connection stays with the application, which closes it. */
-record ApplicationResource(XAResource resource, Branches branches) implements XaBranch.Home {
+/**
+ * The owner of an XA resource that the application enlisted itself. The application closes the connection, so the methods that release it do nothing.
+ */
+record ApplicationResource(XAResource resource, Branches branches) implements XaBranch.ConnectionOwner {
   @Override
   public void free() {}
 
@@ -31,7 +33,7 @@ record ApplicationResource(XAResource resource, Branches branches) implements Xa
   @Override
   public Verdict finish(BranchId id, boolean commit, int attempt) {
     try {
-      return XaAnswers.finish(resource, id, commit, attempt);
+      return XaErrors.finish(resource, id, commit, attempt);
     } catch (Throwable broken) {
       return branches.finishAnywhere(id, commit, attempt);
     }

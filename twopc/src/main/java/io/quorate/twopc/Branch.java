@@ -6,42 +6,49 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One branch of a transaction, in the process that has its connection. Used by one thread at a
- * time, except for {@link #abandon}. A branch returns its connection when it has ended.
+ * The part of a distributed transaction that runs in one database, in the process that holds its connection. The branch releases the connection when it ends. Only one thread at a time may use it, except for {@link #abandon} and {@link #release}.
  */
 interface Branch {
-  /** An answer without a result: done, or nothing is prepared. */
+  /**
+   * Success with an empty result: the branch has ended, or it votes read-only.
+   */
   Verdict.Ok NOTHING = new Verdict.Ok(new byte[0]);
 
   BranchId id();
 
-  /** The participant's name in the log. */
+  /**
+   * Returns the participant's name as stored in the log.
+   */
   String participant();
 
   /**
-   * The connection for the application's statements.
-   *
-   * @throws SQLException there is none
+   * Returns the connection for the application's statements.
+   * @throws SQLException if the application enlisted the resource itself
    */
   Connection connection() throws SQLException;
 
-  /** Its connection; {@code null} for a resource that the application has enlisted itself. */
+  /**
+   * Returns the managed connection, or {@code null} if the application enlisted the resource.
+   */
   @Nullable EnlistedConnection enlistedConnection();
 
-  /** Whether neither phase has begun. */
+  /**
+   * Returns whether the branch is still active, that is, it has neither voted nor ended.
+   */
   boolean isWorking();
 
   /**
-   * Whether it has written nothing. It then keeps its locks until {@link #release}.
-   *
-   * @return false also where the participant cannot tell
-   * @throws SQLException it can never be committed: a statement failed, for example
+   * Returns whether the branch is read-only. A read-only branch skips both phases, but keeps its locks until {@link #release}.
+   * @return false if it has written, or if the participant cannot determine that
+   * @throws SQLException if the branch can no longer commit, for example after a failed statement
    */
   default boolean hasOnlyRead() throws SQLException {
     return false;
   }
 
-  /** Ends it if it {@link #hasOnlyRead}. Idempotent; any thread. */
+  /**
+   * Ends a read-only branch, and does nothing for any other. Idempotent and thread-safe.
+   */
   default void release(boolean commit) {}
 
   /** Returns whether {@link #release} may have to call the database. */
@@ -49,48 +56,56 @@ interface Branch {
     return false;
   }
 
-  /** Gives the connection of a prepared branch back, if any other one can end it. */
+  /**
+   * Returns a prepared branch's connection to its pool, if another connection can end the branch.
+   */
   default void detach() {}
 
   /**
-   * Whether it is known, without asking the database, to have written. False does not say that it
-   * has not.
+   * Returns true if a write has been observed, without querying the database. False does not imply that the branch is read-only.
    */
   default boolean isKnownToHaveWritten() {
     return false;
   }
 
   /**
-   * First phase.
-   *
-   * @return {@link #NOTHING} where it has only read
+   * Runs the first phase.
+   * @return the branch's vote; {@link #NOTHING} if it is read-only
    */
   Verdict prepare();
 
-  /** Second phase, of what was prepared. */
+  /**
+   * Commits the prepared branch.
+   */
   Verdict commit(int attempt);
 
-  /** Second phase, or instead of the first. */
+  /**
+   * Rolls the branch back, whether or not it is prepared.
+   */
   Verdict rollback(int attempt);
 
-  /** Commits without a first phase. Unknown: {@link #readBack} may tell. */
-  Verdict commitDirectly();
+  /**
+   * Commits without preparing. If the outcome is unknown, {@link #readBack} may determine it.
+   */
+  Verdict commitOnePhase();
 
   /**
-   * The result of {@link #commitDirectly}, read back from the database: Ok, No, or Unknown as long
-   * as it is not known.
+   * Queries the database for the outcome of {@link #commitOnePhase}. Returns Ok if it committed, No if it did not, Conflict if that can no longer be determined, and otherwise a verdict to retry on.
    */
   Verdict readBack();
 
-  /** The data that {@link #readBack} needs in another process; empty where that is impossible. */
+  /**
+   * Returns the data with which any process can look up the state of this branch, such as an encoded {@link XactId}. It is empty if no such lookup is possible.
+   */
   byte[] evidence();
 
   /**
-   * Closes the connection under the application, so that the database rolls back. May be called by
-   * any thread; only before {@link #prepare}, a commit or a rollback.
+   * Closes the connection while the application may still be using it, so that the database rolls back. Any thread may call this, but only before a prepare, commit or rollback.
    */
   void abandon();
 
-  /** Leaves the branch to another coordinator, which will end it. */
+  /**
+   * Gives up the connection and leaves the branch to recovery, possibly by another coordinator.
+   */
   void leave();
 }

@@ -10,37 +10,45 @@ import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One branch of one transaction, as a database knows it: {@code quorate:TX:BRANCH} in PostgreSQL,
- * of at most 122 characters; the transaction as global and the branch as branch qualifier in XA, of
- * at most 64 bytes each.
+ * The ID of a branch in its database. In PostgreSQL it is the global ID {@code quorate:TX:BRANCH}, of at most 122 characters. In XA, {@code tx} is the global transaction ID and {@code branch} is the branch qualifier, of at most 64 bytes each.
  */
 record BranchId(TxId tx, String branch) {
 
-  /** The format of our XA ids: "QRTC". */
+  /**
+   * The format ID of this library's Xids: "QRTC" in ASCII.
+   */
   static final int XA_FORMAT = 0x51_52_54_43;
 
-  /** What branches may be named: safe in SQL, in XA and in the log. */
+  /**
+   * Valid branch names, which need no escaping in SQL, XA or the log.
+   */
   static final Pattern BRANCH = Pattern.compile("[A-Za-z0-9._-]{1,48}");
 
   private static final Pattern GID =
       Pattern.compile("quorate:([A-Za-z0-9._-]{1,64}):([A-Za-z0-9._-]{1,48})");
 
-  /** PostgreSQL's name for it; needs no quoting. */
+  /**
+   * Returns the ID for {@code PREPARE TRANSACTION}. It needs no escaping.
+   */
   String gid() {
     return "quorate:" + tx.value() + ':' + branch;
   }
 
-  /** Parses it; {@code null} where it was not made by this library. */
+  /**
+   * Parses a global ID. Returns {@code null} if this library did not create it.
+   */
   static @Nullable BranchId of(String gid) {
     Matcher matcher = GID.matcher(gid);
     return matcher.matches() ? new BranchId(new TxId(matcher.group(1)), matcher.group(2)) : null;
   }
 
   Xid xid() {
-    return new Name(tx.value().getBytes(US_ASCII), branch.getBytes(US_ASCII));
+    return new BranchXid(tx.value().getBytes(US_ASCII), branch.getBytes(US_ASCII));
   }
 
-  /** The branch of an XA id; {@code null} where it was not made by this library. */
+  /**
+   * Parses an Xid. Returns {@code null} if this library did not create it.
+   */
   static @Nullable BranchId of(Xid xid) {
     return xid.getFormatId() != XA_FORMAT
         ? null
@@ -51,11 +59,13 @@ record BranchId(TxId tx, String branch) {
                 + new String(xid.getBranchQualifier(), US_ASCII));
   }
 
-  /** Its arrays are handed out as they are: drivers read them, and may look for it in a table. */
-  private record Name(byte[] global, byte[] qualifier) implements Xid {
+  /**
+   * An Xid with value equality, because drivers may use it as a map key. The arrays are not copied, since drivers only read them.
+   */
+  private record BranchXid(byte[] global, byte[] qualifier) implements Xid {
     @Override
     public boolean equals(@Nullable Object other) {
-      return other instanceof Name name
+      return other instanceof BranchXid name
           && Arrays.equals(global, name.global)
           && Arrays.equals(qualifier, name.qualifier);
     }

@@ -19,26 +19,26 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs the protocol's calls to branches: on the connection that did the work while this process
- * has it, and on any connection after a crash.
+ * Routes the protocol's calls to the databases. A call uses the branch's original connection if this process still holds it, and otherwise, as after a crash, any connection to the participant.
  */
 final class Branches implements Participants, PooledCalls {
   /** The participant name of resources that the application enlisted itself. */
   static final String ENLISTED = "enlisted";
 
   /**
-   * Suffix of a participant's name: the branch is not to be prepared; the result of its one-phase
-   * commit is to be read back.
+   * A suffix for the participant name in the log. It marks a branch that was sent a one-phase commit, whose outcome the protocol must look up instead of preparing it.
    */
   private static final String OUTCOME = "/outcome";
 
-  /** Under more load, switching between virtual threads is cheaper than waking platform threads. */
+  /**
+   * The number of in-flight transactions up to which calls run on pooled platform threads. Under more load, switching between virtual threads is cheaper than waking platform threads.
+   */
   private static final int POOLED_TRANSACTIONS_MAX = 4;
 
   private final Map<String, Participant> participants = new LinkedHashMap<>();
   private final ConcurrentMap<TxId, TwoPhaseTransaction> live = new ConcurrentHashMap<>();
-  private final Terms prepared;
-  private final Terms committed;
+  private final Terms twoPhaseTerms;
+  private final Terms readBackTerms;
 
   Branches(List<Participant> known, Duration callTimeout) {
     for (Participant participant : known) {
@@ -49,8 +49,8 @@ final class Branches implements Participants, PooledCalls {
                 .formatted(participant.name()));
       }
     }
-    prepared = new Terms(callTimeout, Retry.never(), Retry.forever());
-    committed = new Terms(callTimeout, Retry.forever(), Retry.forever());
+    twoPhaseTerms = new Terms(callTimeout, Retry.never(), Retry.forever());
+    readBackTerms = new Terms(callTimeout, Retry.forever(), Retry.forever());
   }
 
   Collection<Participant> participants() {
@@ -70,13 +70,17 @@ final class Branches implements Participants, PooledCalls {
     return participants.get(participant.name()) == participant;
   }
 
-  /** Whether a branch is in the database of the log. */
+  /**
+   * Returns whether the branch is in the log's database, and thus acts as the last resource.
+   */
   boolean isLast(Branch branch) {
-    Participant at = participants.get(branch.participant());
-    return at != null && at.isLast();
+    Participant registered = participants.get(branch.participant());
+    return registered != null && registered.isLast();
   }
 
-  /** The transactions under way in this process, until they have ended. */
+  /**
+   * Returns the transactions in flight in this process. The recovery scan skips their branches.
+   */
   ConcurrentMap<TxId, TwoPhaseTransaction> live() {
     return live;
   }
@@ -86,10 +90,9 @@ final class Branches implements Participants, PooledCalls {
   }
 
   /**
-   * The plan of a branch that is to be prepared, with the data by which a later coordinator can
-   * prove that it was.
+   * Returns the plan for a branch of a staged commit. It includes the data that a recovering coordinator needs to verify whether the branch was prepared.
    */
-  static BranchPlan toProve(Branch branch) {
+  static BranchPlan toStage(Branch branch) {
     return new BranchPlan(branch.id().branch(), branch.participant(), branch.evidence());
   }
 
@@ -106,7 +109,7 @@ final class Branches implements Participants, PooledCalls {
       throw new IllegalArgumentException(
           "participant: %s (expected: one of %s)".formatted(name, participants.keySet()));
     }
-    return outcome ? committed : prepared;
+    return outcome ? readBackTerms : twoPhaseTerms;
   }
 
   @Override
@@ -116,25 +119,25 @@ final class Branches implements Participants, PooledCalls {
 
   @Override
   public boolean isPoolable(TxId tx) {
-    TwoPhaseTransaction here = live.get(tx);
-    if (here == null || live.size() > POOLED_TRANSACTIONS_MAX) {
+    TwoPhaseTransaction local = live.get(tx);
+    if (local == null || live.size() > POOLED_TRANSACTIONS_MAX) {
       return false;
     }
-    for (EnlistedBranch part : here.parts()) {
+    for (EnlistedBranch part : local.parts()) {
       if (!(part.branch() instanceof PostgresBranch)) {
         return false;
       }
     }
-    return here.parts().length > 1;
+    return local.parts().length > 1;
   }
 
   @Override
   public void abort(BranchRef call) {
-    TwoPhaseTransaction here = live.get(call.tx());
-    if (here == null) {
+    TwoPhaseTransaction local = live.get(call.tx());
+    if (local == null) {
       return;
     }
-    for (EnlistedBranch part : here.parts()) {
+    for (EnlistedBranch part : local.parts()) {
       if (part.name().equals(call.branch()) && part.branch() instanceof PostgresBranch branch) {
         branch.enlistedConnection().abort();
       }
@@ -143,46 +146,47 @@ final class Branches implements Participants, PooledCalls {
 
   @Override
   public Verdict perform(BranchRef ref, BranchPlan plan, byte @Nullable [] held) {
-    TwoPhaseTransaction here = live.get(ref.tx());
-    Verdict verdict = here == null ? null : here.perform(ref);
+    TwoPhaseTransaction local = live.get(ref.tx());
+    Verdict verdict = local == null ? null : local.perform(ref);
     if (verdict != null) {
       return verdict;
     }
     String name = plan.participant();
     if (ref.phase() == Phase.TRY) {
-      return prove(new BranchId(ref.tx(), plan.name()), name, plan.input());
+      return recoverVote(new BranchId(ref.tx(), plan.name()), name, plan.input());
     }
     if (name.endsWith(OUTCOME)) {
-      Participant at = participants.get(name.substring(0, name.length() - OUTCOME.length()));
-      Verdict fate =
-          at == null
+      Participant registered = participants.get(name.substring(0, name.length() - OUTCOME.length()));
+      Verdict commitResult =
+          registered == null
               ? new Verdict.Unknown("no such participant")
-              : at.store().readBack(plan.input());
-      return ref.phase() == Phase.CONFIRM ? EnlistedBranch.done(fate) : EnlistedBranch.undone(fate);
+              : registered.store().readBack(plan.input());
+      return ref.phase() == Phase.CONFIRM ? EnlistedBranch.asConfirmResult(commitResult) : EnlistedBranch.asCancelResult(commitResult);
     }
     byte[] evidence = held == null ? plan.input() : held;
     return finish(new BranchId(ref.tx(), plan.name()), name, ref, evidence);
   }
 
-  /** Whether it was prepared before the connection it was on was lost. */
-  private Verdict prove(BranchId id, String participant, byte[] evidence) {
-    Participant at = participants.get(participant);
-    return at == null || evidence.length == 0
+  /**
+   * Recovers the vote of a branch whose connection is gone, by checking whether it is prepared.
+   */
+  private Verdict recoverVote(BranchId id, String participant, byte[] evidence) {
+    Participant registered = participants.get(participant);
+    return registered == null || evidence.length == 0
         ? new Verdict.No("its connection was lost")
-        : at.store().prove(id, evidence);
+        : registered.store().recoverVote(id, evidence);
   }
 
   private Verdict finish(BranchId id, String participant, BranchRef ref, byte[] held) {
     boolean commit = ref.phase() == Phase.CONFIRM;
-    Participant at = participants.get(participant);
-    return at == null
+    Participant registered = participants.get(participant);
+    return registered == null
         ? finishAnywhere(id, commit, ref.attempt())
-        : at.store().finish(id, commit, held, ref.attempt());
+        : registered.store().finish(id, commit, held, ref.attempt());
   }
 
   /**
-   * Ends a resource that the application enlisted itself: its connection is lost, and the log does
-   * not know its database, so all participants are searched.
+   * Commits or rolls back an application-enlisted branch whose connection is gone. The log does not record its database, so the decision is sent to every XA participant.
    */
   Verdict finishAnywhere(BranchId id, boolean commit, int attempt) {
     int asked = 0;

@@ -9,8 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A branch that is used by one call at a time. A call that has run out of time may still use the
- * connection when the next one comes: the next one waits.
+ * Serializes the protocol's calls to a {@link Branch}. A call that has timed out may still be using the connection, in which case the next call returns {@code Ongoing} and is repeated later.
  */
 final class EnlistedBranch {
   private static final Verdict BUSY = new Verdict.Ongoing(Duration.ofMillis(50));
@@ -20,13 +19,19 @@ final class EnlistedBranch {
   private final Branch branch;
   private final AtomicBoolean busy = new AtomicBoolean();
 
-  /** Whether it was committed without a first phase, with an unknown result. */
+  /**
+   * Whether a one-phase commit was sent, so that calls only look up its outcome.
+   */
   private volatile boolean inDoubt;
 
-  /** That result, once it is known. */
-  private volatile @Nullable Verdict fate;
+  /**
+   * The outcome of the one-phase commit, if it is known without a lookup.
+   */
+  private volatile @Nullable Verdict commitResult;
 
-  /** Opens when its second phase has a definite answer, or it needs none. */
+  /**
+   * Released when the second phase has a definite result, or the branch votes read-only.
+   */
   private final CountDownLatch finished = new CountDownLatch(1);
 
   EnlistedBranch(Branch branch) {
@@ -41,12 +46,16 @@ final class EnlistedBranch {
     return branch.id().branch();
   }
 
-  /** Marks it: its outcome has to be read back. */
-  void isInDoubt() {
+  /**
+   * Makes later calls look up the outcome of the one-phase commit.
+   */
+  void markInDoubt() {
     inDoubt = true;
   }
 
-  /** Does what the coordinator asks. */
+  /**
+   * Prepares (try), commits (confirm) or rolls back (cancel) the branch.
+   */
   Verdict perform(Phase phase, int attempt) {
     if (!busy.compareAndSet(false, true)) {
       return BUSY;
@@ -55,8 +64,8 @@ final class EnlistedBranch {
       Verdict verdict =
           switch (phase) {
             case TRY -> inDoubt ? vote(readBack()) : branch.prepare();
-            case CONFIRM -> inDoubt ? done(readBack()) : branch.commit(attempt);
-            case CANCEL -> inDoubt ? undone(readBack()) : branch.rollback(attempt);
+            case CONFIRM -> inDoubt ? asConfirmResult(readBack()) : branch.commit(attempt);
+            case CANCEL -> inDoubt ? asCancelResult(readBack()) : branch.rollback(attempt);
           };
       if (verdict instanceof Verdict.Conflict
           || (verdict instanceof Verdict.Ok ok && ok.result().length == 0)) {
@@ -70,47 +79,57 @@ final class EnlistedBranch {
     }
   }
 
-  /** The result of its commit without a first phase is known, and only has to be logged. */
-  void know(Verdict result) {
-    fate = result;
+  /**
+   * Supplies the outcome of the one-phase commit, so that the protocol only has to log it.
+   */
+  void setCommitResult(Verdict result) {
+    commitResult = result;
   }
 
   private Verdict readBack() {
-    Verdict known = fate;
+    Verdict known = commitResult;
     return known == null ? branch.readBack() : known;
   }
 
-  /** A conflict in the first phase would count as a refusal: it is reported in the second. */
-  private static Verdict vote(Verdict fate) {
-    return fate instanceof Verdict.Conflict ? new Verdict.Ok(new byte[] {1}) : fate;
+  /**
+   * Converts the outcome of a one-phase commit to a vote. An undeterminable outcome votes yes, so that the second phase reports a hazard. In the first phase, the protocol would treat a conflict as a refusal and abort.
+   */
+  private static Verdict vote(Verdict commitResult) {
+    return commitResult instanceof Verdict.Conflict ? new Verdict.Ok(new byte[] {1}) : commitResult;
   }
 
-  /** The verdict for a transaction that is to be done, from the result of a branch's commit. */
-  static Verdict done(Verdict fate) {
-    return fate instanceof Verdict.No(String reason) ? new Verdict.Conflict(reason) : fate;
+  /**
+   * Converts the outcome of a one-phase commit to the response to a confirm.
+   */
+  static Verdict asConfirmResult(Verdict commitResult) {
+    return commitResult instanceof Verdict.No(String reason) ? new Verdict.Conflict(reason) : commitResult;
   }
 
   /** See {@link EnlistedConnection#commitOrder}. */
   int commitOrder() {
-    EnlistedConnection pinned = branch.enlistedConnection();
-    return pinned == null ? 0 : pinned.commitOrder();
+    EnlistedConnection enlisted = branch.enlistedConnection();
+    return enlisted == null ? 0 : enlisted.commitOrder();
   }
 
   boolean isFinished() {
     return finished.getCount() == 0;
   }
 
-  /** Waits a while for its second phase; returns whether that is over. */
+  /**
+   * Waits up to {@value #FINISH_SECONDS} seconds for the second phase; returns whether it ended.
+   */
   boolean awaitFinished() {
     try {
       return finished.await(FINISH_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException timeIsUp) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return false;
     }
   }
 
-  /** As {@link Branch#detach}, unless a call is using the connection. */
+  /**
+   * Calls {@link Branch#detach}, unless another call is using the connection.
+   */
   void detach() {
     if (busy.compareAndSet(false, true)) {
       try {
@@ -121,18 +140,19 @@ final class EnlistedBranch {
     }
   }
 
-  /** Commits without a first phase. */
-  Verdict commitDirectly() {
+  Verdict commitOnePhase() {
     try {
-      return branch.commitDirectly();
+      return branch.commitOnePhase();
     } catch (Throwable broken) {
       return new Verdict.Unknown(broken.toString());
     }
   }
 
-  /** The verdict for a transaction that is to be undone, from the result of a branch's commit. */
-  static Verdict undone(Verdict fate) {
-    return switch (fate) {
+  /**
+   * Converts the outcome of a one-phase commit to the response to a cancel.
+   */
+  static Verdict asCancelResult(Verdict commitResult) {
+    return switch (commitResult) {
       case Verdict.Ok ok -> new Verdict.Conflict("it has committed");
       case Verdict.No no -> Branch.NOTHING;
       case Verdict.Ongoing ongoing -> ongoing;

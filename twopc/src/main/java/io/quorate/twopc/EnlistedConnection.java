@@ -26,9 +26,7 @@ import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that belongs to a transaction until that has ended. The application gets a proxy
- * ({@link #view}) that can do everything except end the transaction: closing it does nothing,
- * committing it is refused.
+ * A connection that belongs to a transaction until the transaction ends. The application uses a proxy ({@link #view}) that cannot end the transaction: {@code close} does nothing, and {@code commit} and {@code rollback} are rejected.
  */
 final class EnlistedConnection implements InvocationHandler {
   private static final int CANCELS_MAX = 10;
@@ -45,7 +43,7 @@ final class EnlistedConnection implements InvocationHandler {
           "serializable");
 
   /** Set by whichever comes first: returning the connection to its pool, or aborting it. */
-  private final AtomicBoolean isSurrendered = new AtomicBoolean();
+  private final AtomicBoolean isReleased = new AtomicBoolean();
 
   private final Connection connection;
   private final SqlDialect dialect;
@@ -53,14 +51,14 @@ final class EnlistedConnection implements InvocationHandler {
   private final TransactionGuard guard;
   private final boolean autoCommit;
   private final Connection view;
-  private volatile boolean over;
+  private volatile boolean isRevoked;
   private volatile boolean written;
   private volatile boolean foundReadOnly;
   private volatile @Nullable Statement running;
   private @Nullable MySqlBranch mysql;
 
   /**
-   * For a connection outside of a transaction, of which only the session is watched: takes it back.
+   * Returns the connection to its pool when the application closes it. Set only for a connection outside a transaction, for which the proxy merely tracks session changes.
    */
   private final @Nullable Consumer<EnlistedConnection> onClose;
 
@@ -85,7 +83,9 @@ final class EnlistedConnection implements InvocationHandler {
                 EnlistedConnection.class.getClassLoader(), new Class<?>[] {Connection.class}, this);
   }
 
-  /** Takes a connection and begins a transaction on it. */
+  /**
+   * Borrows a PostgreSQL connection and begins a transaction on it.
+   */
   static EnlistedConnection from(DataSource source) throws SQLException {
     Connection connection = source.getConnection();
     try {
@@ -110,7 +110,9 @@ final class EnlistedConnection implements InvocationHandler {
     return enlisted;
   }
 
-  /** A view without a transaction, on which all is allowed. */
+  /**
+   * Returns a proxy for use outside a distributed transaction, which allows all operations.
+   */
   static Connection outside(Connection connection, Consumer<EnlistedConnection> onClose)
       throws SQLException {
     return new EnlistedConnection(connection, true, SqlDialect.of(connection), onClose).view;
@@ -125,47 +127,58 @@ final class EnlistedConnection implements InvocationHandler {
   }
 
   /**
-   * When it commits among others: 0 if it has written, 2 if it has only locked, 1 if that is not
-   * known.
+   * Returns the branch's rank in the commit order: 0 if it has written, 2 if it has only taken locks, and 1 if that is unknown. Lock holders commit last, because their locks may protect writes in other databases.
    */
   int commitOrder() {
     return written || session.has(Trait.WRITES) ? 0 : session.has(Trait.LOCKS) ? 2 : 1;
   }
 
-  /** From now on, a database that is silent for so long costs the connection. */
-  void limit(Duration silence) {
+  /**
+   * Lowers the network timeout, after which the driver closes an unresponsive connection.
+   */
+  void applyNetworkTimeout(Duration timeout) {
     try {
       int now = connection.getNetworkTimeout();
-      if (now == 0 || now > silence.toMillis()) {
+      if (now == 0 || now > timeout.toMillis()) {
         session.noteCall("setNetworkTimeout");
-        connection.setNetworkTimeout(Runnable::run, (int) silence.toMillis());
+        connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
       }
     } catch (Throwable closedOrUnsupported) {
-      // The next statement tells which.
+      // The timeout is best effort. If the connection is closed, the next statement reports that.
     }
   }
 
-  /** For the coordinator. */
+  /**
+   * Returns the underlying connection, for the coordinator's own statements.
+   */
   Connection connection() {
     return connection;
   }
 
-  /** For the application. */
+  /**
+   * Returns the proxy for the application.
+   */
   Connection view() {
     return view;
   }
 
-  /** The application must not use it any more. */
-  void over() {
-    over = true;
+  /**
+   * Rejects further statements from the application.
+   */
+  void revoke() {
+    isRevoked = true;
   }
 
-  /** A statement of the application's has changed rows. */
+  /**
+   * Records that one of the application's statements has changed rows.
+   */
   void markWritten() {
     written = true;
   }
 
-  /** Whether {@link #markWritten}. False does not say that nothing was written. */
+  /**
+   * Returns true if a write has been observed. False does not imply that nothing was written.
+   */
   boolean isKnownToHaveWritten() {
     return written;
   }
@@ -185,7 +198,7 @@ final class EnlistedConnection implements InvocationHandler {
    * for a lock does not notice that, and keeps the transaction's other locks.
    */
   void cancel() {
-    over = true;
+    isRevoked = true;
     try {
       // A cancel that overtakes its statement has no effect.
       Statement statement = running;
@@ -201,12 +214,14 @@ final class EnlistedConnection implements InvocationHandler {
     }
   }
 
-  /** Returns it to its data source, usable. */
+  /**
+   * Restores the session and returns the connection to its pool, or discards it if that fails.
+   */
   void giveBack() {
-    over = true;
+    isRevoked = true;
     try {
       connection.setAutoCommit(autoCommit);
-      if (session.restore() && !isSurrendered.getAndSet(true)) {
+      if (session.restore() && !isReleased.getAndSet(true)) {
         connection.close();
       } else {
         discard();
@@ -218,49 +233,51 @@ final class EnlistedConnection implements InvocationHandler {
 
   /** Unblocks another thread's statement, unless the connection is back in its pool. */
   void abort() {
-    if (!isSurrendered.getAndSet(true)) {
+    if (!isReleased.getAndSet(true)) {
       discard();
     }
   }
 
-  /** Closes it for good; the database rolls back what is not prepared. */
+  /**
+   * Closes the physical connection. The database rolls back a transaction that is not prepared.
+   */
   void discard() {
-    isSurrendered.set(true);
-    over = true;
+    isReleased.set(true);
+    isRevoked = true;
     try {
       try (connection) {
         SqlFailures.evict(connection);
       }
     } catch (Throwable gone) {
-      // It cannot be worse than closed.
-      over = true;
+      // The connection is already broken and will not be used again.
+      isRevoked = true;
     }
   }
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // A connection equals itself alone.
+  @SuppressWarnings("ReferenceEquality") // Proxies are compared by identity.
   public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
       throws Throwable {
     Object first = arguments == null ? null : arguments[0];
     return switch (method.getName()) {
       case "close" -> {
-        if (onClose != null && !over) {
-          over = true;
+        if (onClose != null && !isRevoked) {
+          isRevoked = true;
           onClose.accept(this);
         }
         yield null;
       }
-      case "isClosed" -> over || connection.isClosed();
+      case "isClosed" -> isRevoked || connection.isClosed();
       case "equals" -> proxy == first;
       case "hashCode" -> System.identityHashCode(this);
       case "toString" -> "enlisted " + connection;
       case "unwrap" -> unwrap(proxy, connection, (Class<?>) requireNonNull(first));
       default ->
-          onClose == null ? within(method, first, arguments) : pass(method, first, arguments);
+          onClose == null ? invokeInTransaction(method, first, arguments) : delegate(method, first, arguments);
     };
   }
 
-  private @Nullable Object within(
+  private @Nullable Object invokeInTransaction(
       Method method, @Nullable Object first, Object @Nullable [] arguments) throws Throwable {
     String name = method.getName();
     switch (name) {
@@ -280,7 +297,7 @@ final class EnlistedConnection implements InvocationHandler {
         return null;
       }
       case "setTransactionIsolation" -> {
-        if (takesIsolation((Integer) requireNonNull(first)) || restartsFor(method, first)) {
+        if (interceptIsolation((Integer) requireNonNull(first)) || restartsFor(method, first)) {
           return null;
         }
       }
@@ -313,7 +330,7 @@ final class EnlistedConnection implements InvocationHandler {
       }
       default -> {}
     }
-    return pass(method, first, arguments);
+    return delegate(method, first, arguments);
   }
 
   private boolean restartsFor(Method setter, @Nullable Object value) throws Throwable {
@@ -326,18 +343,20 @@ final class EnlistedConnection implements InvocationHandler {
           setter.getName() + ": " + value + " (expected: before the first statement)", "25001");
     }
     try {
-      mysql.restart(() -> pass(setter, value, new Object[] {requireNonNull(value)}));
+      mysql.restart(() -> delegate(setter, value, new Object[] {requireNonNull(value)}));
     } catch (XAException failed) {
       var lost =
-          new SQLException("branch not restarted: " + XaAnswers.text(failed), "08006", failed);
+          new SQLException("branch not restarted: " + XaErrors.text(failed), "08006", failed);
       guard.failed(lost);
       throw lost;
     }
     return true;
   }
 
-  /** PostgreSQL's driver would set the level for the session, and H2 commits when it is set. */
-  private boolean takesIsolation(int level) throws SQLException {
+  /**
+   * Handles {@code setTransactionIsolation}, and returns false if the call must go to the driver instead. PostgreSQL's driver would change the level for the whole session, and H2 would commit the open transaction.
+   */
+  private boolean interceptIsolation(int level) throws SQLException {
     requireOpen();
     if (guard.hasBegun()) {
       if (level != connection.getTransactionIsolation()) {
@@ -353,7 +372,7 @@ final class EnlistedConnection implements InvocationHandler {
     return true;
   }
 
-  private @Nullable Object pass(
+  private @Nullable Object delegate(
       Method method, @Nullable Object first, Object @Nullable [] arguments) throws Throwable {
     requireOpen();
     session.noteCall(method.getName());
@@ -363,12 +382,14 @@ final class EnlistedConnection implements InvocationHandler {
   }
 
   void requireOpen() throws SQLException {
-    if (over) {
+    if (isRevoked) {
       throw new SQLException("the transaction this connection belonged to has ended", "08003");
     }
   }
 
-  /** Reads a statement of the application, and refuses it if it would end the transaction. */
+  /**
+   * Analyzes the application's SQL, and rejects it if it would end the transaction.
+   */
   SqlText read(String sql) throws SQLException {
     SqlText text = SqlText.of(sql, dialect);
     if (onClose == null) {
@@ -388,7 +409,9 @@ final class EnlistedConnection implements InvocationHandler {
     guard.before(recovers);
   }
 
-  /** Calls a method that runs these statements. */
+  /**
+   * Invokes a JDBC method that executes {@code texts}, with the guard's checks before and after.
+   */
   @Nullable Object execute(
       List<SqlText> texts, Object target, Method method, Object @Nullable [] arguments)
       throws Throwable {
@@ -417,7 +440,9 @@ final class EnlistedConnection implements InvocationHandler {
     return result;
   }
 
-  /** The view itself where that will do, or else the driver's object. */
+  /**
+   * Returns the proxy if it implements {@code type}, and otherwise the driver's object.
+   */
   Object unwrap(Object proxy, Wrapper target, Class<?> type) throws SQLException {
     if (type.isInstance(proxy)) {
       return proxy;
@@ -429,7 +454,9 @@ final class EnlistedConnection implements InvocationHandler {
     return target.unwrap(type);
   }
 
-  /** Calls the method, and throws what it throws. */
+  /**
+   * Invokes the driver's method. An SQL error is reported to the guard and rethrown unwrapped.
+   */
   @Nullable Object call(Object target, Method method, Object @Nullable [] arguments)
       throws Throwable {
     try {
@@ -439,7 +466,7 @@ final class EnlistedConnection implements InvocationHandler {
         guard.failed(failed);
         if (SqlFailures.isReadOnly(failed)) {
           foundReadOnly = true;
-          session.spoil();
+          session.markNotReusable();
         }
       }
       throw thrown.getCause() == null ? thrown : thrown.getCause();

@@ -20,15 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers in-doubt transactions: rolls back those that are out of time, and ends prepared branches
- * that no coordinator is working on.
- *
- * <p>A prepared branch whose transaction the log does not know is rolled back: <em>presumed
- * abort</em>. That is safe for a transaction of an earlier epoch or a removed replica, because the
- * log rejects its decisions, and for one of this epoch that is not in flight in this process,
- * because no other process could decide it. A former coordinator that does not know yet that it has
- * been replaced may prepare a branch at any time; it can never commit it, and the next sweep finds
- * it.
+ * Rolls back transactions that have timed out, and resolves prepared branches that no coordinator is working on.
+ * 
+ * <p>A prepared branch whose transaction is not in the log is rolled back (<em>presumed abort</em>; Mohan, Lindsay and Obermarck, 1986). This preserves atomicity only if no commit decision can be logged afterwards, which holds in two cases. If the transaction began in a fenced epoch, the log rejects that epoch's writes. If it began in the current epoch and is no longer in flight in this process, no other process can decide it.
+ * 
+ * <p>A replaced coordinator may still prepare branches before it detects that it is fenced. It can never log a commit for them, and a later scan rolls them back.
  */
 final class InDoubtRecovery {
   private static final Logger LOGGER = LoggerFactory.getLogger(TwoPhaseCoordinator.class);
@@ -37,7 +33,7 @@ final class InDoubtRecovery {
   private final Branches branches;
   private final Sessions sessions;
   private final Ticker ticker;
-  private final Set<String> silent = ConcurrentHashMap.newKeySet();
+  private final Set<String> unavailable = ConcurrentHashMap.newKeySet();
 
   InDoubtRecovery(RuntimeHandle runtime, Branches branches, Sessions sessions, Ticker ticker) {
     this.runtime = runtime;
@@ -46,26 +42,30 @@ final class InDoubtRecovery {
     this.ticker = ticker;
   }
 
-  /** Closes the connections of transactions whose time is up. */
+  /**
+   * Closes the connections of timed-out transactions, so that the databases roll them back.
+   */
   void expire() {
     long now = ticker.nanos();
     for (TwoPhaseTransaction tx : branches.live().values()) {
       if ((tx.deadlineNanos() - now < 0 && tx.compareAndSetStage(Stage.ACTIVE, Stage.EXPIRED))
-          || (tx.isUnattended() && tx.endChecks())) {
+          || (tx.hasCallerStoppedWaiting() && tx.endChecks())) {
         LOGGER.warn("transaction out of time tx={}", tx.id());
         branches.live().remove(tx.id());
         for (EnlistedBranch part : tx.parts()) {
-          // A driver may wait for the statement that is running.
+          // Use another thread, because a driver may block until the running statement returns.
           Thread.startVirtualThread(part.branch()::abandon);
         }
       }
     }
   }
 
-  /** Continues transactions whose callers were told that the outcome is not known. */
-  void remind() {
+  /**
+   * Resolves undecided transactions whose callers have received {@code Pending}. It looks up the outcome of a last resource commit again, and requests the cancellation of any other transaction.
+   */
+  void resolveUndecided() {
     for (TwoPhaseTransaction tx : branches.live().values()) {
-      if (!tx.isUndecided() || tx.settles() || runtime.active().isEmpty()) {
+      if (!tx.isUndecided() || tx.retryOutcomeLookup() || runtime.active().isEmpty()) {
         continue;
       }
       var unused =
@@ -75,14 +75,16 @@ final class InDoubtRecovery {
               .whenComplete(
                   (standing, refused) -> {
                     if (refused instanceof IllegalArgumentException) {
-                      forgotten(tx);
+                      rollBackUnlogged(tx);
                     }
                   });
     }
   }
 
-  /** The log lost its first record, and with it the transaction: no decision was ever taken. */
-  private void forgotten(TwoPhaseTransaction tx) {
+  /**
+   * Rolls back a transaction whose first record never reached the log, and so has no decision.
+   */
+  private void rollBackUnlogged(TwoPhaseTransaction tx) {
     for (EnlistedBranch part : tx.parts()) {
       Verdict unused = part.perform(Phase.CANCEL, 1);
     }
@@ -90,7 +92,9 @@ final class InDoubtRecovery {
     branches.live().remove(tx.id());
   }
 
-  /** Ends prepared branches that no coordinator is working on. */
+  /**
+   * Runs the recovery scan, which ends prepared branches that no coordinator is working on.
+   */
   void sweep() {
     if (!(runtime instanceof RuntimeHandle.Fixed)) {
       branches.live().values().forEach(this::dropIfEndedElsewhere);
@@ -98,15 +102,15 @@ final class InDoubtRecovery {
     for (Participant participant : branches.participants()) {
       try {
         for (ResourceManager.Prepared found : participant.store().prepared()) {
-          settle(participant, found);
+          resolve(participant, found);
         }
-        if (silent.remove(participant.name())) {
+        if (unavailable.remove(participant.name())) {
           LOGGER.info("participant available again participant={}", participant);
         }
-      } catch (Throwable away) {
-        if (silent.add(participant.name()) && runtime.active().isPresent()) {
+      } catch (Throwable unreachable) {
+        if (unavailable.add(participant.name()) && runtime.active().isPresent()) {
           LOGGER.warn(
-              "participant unavailable participant={} cause={}", participant, away.toString());
+              "participant unavailable participant={} cause={}", participant, unreachable.toString());
         }
       }
     }
@@ -115,7 +119,7 @@ final class InDoubtRecovery {
   /** Frees the connections of a transaction that another replica has taken over and ended. */
   private void dropIfEndedElsewhere(TwoPhaseTransaction tx) {
     if (tx.stage() == Stage.ACTIVE
-        || !(tx.isUnattended() || tx.deadlineNanos() - ticker.nanos() < 0)) {
+        || !(tx.hasCallerStoppedWaiting() || tx.deadlineNanos() - ticker.nanos() < 0)) {
       return;
     }
     TransactionView ended =
@@ -128,7 +132,7 @@ final class InDoubtRecovery {
     }
   }
 
-  private void settle(Participant participant, ResourceManager.Prepared found) {
+  private void resolve(Participant participant, ResourceManager.Prepared found) {
     BranchId id = found.id();
     InDoubt.Fate fate = fate(id);
     if (id == null
@@ -146,7 +150,9 @@ final class InDoubtRecovery {
         verdict);
   }
 
-  /** How a prepared branch has to end. */
+  /**
+   * Determines from the log how a prepared branch must be resolved.
+   */
   private InDoubt.Fate fate(@Nullable BranchId id) {
     Sessions.Session session = sessions.current();
     TxNames names = session.names();
@@ -155,7 +161,8 @@ final class InDoubtRecovery {
     }
     TxId tx = id.tx();
     long epoch = names.epoch(tx);
-    // Checked before the log is read: until it is fenced, a coordinator can still add a decision.
+    // This check must precede the log read. In the opposite order, the owner could log a commit in
+    // between, and the scan would roll back a branch of a committed transaction.
     if (branches.live().containsKey(tx)
         || (epoch != session.runtime().epoch().number() && !runtime.isFenced(epoch))) {
       return InDoubt.Fate.UNDER_WAY;
@@ -173,7 +180,7 @@ final class InDoubtRecovery {
 
   InDoubt inDoubt() {
     List<InDoubt.Prepared> found = new ArrayList<>();
-    Map<String, String> without = new HashMap<>();
+    Map<String, String> errors = new HashMap<>();
     for (Participant participant : branches.participants()) {
       try {
         for (ResourceManager.Prepared each : participant.store().prepared()) {
@@ -183,10 +190,10 @@ final class InDoubtRecovery {
           found.add(
               new InDoubt.Prepared(participant.name(), each.globalId(), tx, fate, each.since()));
         }
-      } catch (SQLException away) {
-        without.put(participant.name(), away.toString());
+      } catch (SQLException unreachable) {
+        errors.put(participant.name(), unreachable.toString());
       }
     }
-    return new InDoubt(found, without);
+    return new InDoubt(found, errors);
   }
 }

@@ -37,13 +37,13 @@ import javax.sql.XADataSource;
  * while no coordinator runs.
  *
  * <pre>
- *   list   LOG NAME PARTICIPANT=URL...   one line per prepared branch, with what the log says
- *   finish LOG NAME PARTICIPANT=URL...   the same, then ends what is not foreign
+ *   list   LOG NAME PARTICIPANT=URL...   one line per prepared branch, with its logged decision
+ *   finish LOG NAME PARTICIPANT=URL...   the same, then resolves the branches of this log
  * </pre>
  *
- * <p>Both lock the directory of a file log, and fail while a coordinator has it open: use that
- * one's operator API then. Exit codes: 0 nothing is in doubt (any more), 1 something is, 2 wrong
- * usage, or no log.
+ * <p>Both commands lock the directory of a file log, and fail while a coordinator has it open; use
+ * its operator API in that case. The exit code is 0 if no branch remains in doubt, 1 if some do,
+ * and 2 for invalid arguments or an unavailable log or database.
  *
  * @hidden
  */
@@ -52,8 +52,8 @@ public final class InDoubtTool {
   static final int CLEAR = 0;
   static final int IN_DOUBT = 1;
   static final int USAGE = 2;
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+  private static final Duration FINISH_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final PrintStream out;
   private final FileTransactionLog log;
@@ -123,7 +123,7 @@ public final class InDoubtTool {
     return switch (url.split(":", 3)[1]) {
       case "mysql" -> Participant.xa(name, xa("com.mysql.cj.jdbc.MysqlXADataSource", url));
       case "mariadb" -> Participant.xa(name, xa("org.mariadb.jdbc.MariaDbDataSource", url));
-      default -> Participant.postgres(name, at(url));
+      default -> Participant.postgres(name, dataSource(url));
     };
   }
 
@@ -146,8 +146,10 @@ public final class InDoubtTool {
     }
   }
 
-  /** A new connection each time. */
-  private static DataSource at(String url) {
+  /**
+   * Returns a data source that opens a new connection for each request.
+   */
+  private static DataSource dataSource(String url) {
     return (DataSource)
         Proxy.newProxyInstance(
             InDoubtTool.class.getClassLoader(),
@@ -168,7 +170,9 @@ public final class InDoubtTool {
     return ours == 0 ? CLEAR : IN_DOUBT;
   }
 
-  /** Prints what a database holds prepared; returns how many of these belong to the log. */
+  /**
+   * Prints a database's prepared branches, and returns how many of them belong to the log.
+   */
   private int list(Participant participant) throws SQLException {
     int ours = 0;
     for (ResourceManager.Prepared found : participant.store().prepared()) {
@@ -181,7 +185,9 @@ public final class InDoubtTool {
     return ours;
   }
 
-  /** How a coordinator would end it. */
+  /**
+   * Describes the branch's resolution according to the decision in the log, if any.
+   */
   private String fate(ResourceManager.Prepared found) {
     BranchId id = found.id();
     TxNames names = new TxNames(name, Epoch.NONE, log.identity(), false);
@@ -198,7 +204,7 @@ public final class InDoubtTool {
     }
     Branches any = new Branches(List.of(participants), Duration.ofSeconds(1));
     try {
-      return Commitment.protocol(Ending.PROTOCOL, Registration.LAZY, any)
+      return Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, any)
           .standing(new Recovery(history, Epoch.NONE, log.now(), true))
           .direction();
     } catch (UnreadableHistoryException other) {
@@ -210,40 +216,40 @@ public final class InDoubtTool {
     for (Participant participant : participants) {
       try {
         int unused = list(participant);
-      } catch (SQLException away) {
-        out.printf("%s does not answer yet: %s%n", participant, away.getMessage());
+      } catch (SQLException unreachable) {
+        out.printf("%s does not answer yet: %s%n", participant, unreachable.getMessage());
       }
     }
     Ticker ticker = Ticker.system();
-    long deadline = ticker.nanos() + PATIENCE.toNanos();
+    long deadline = ticker.nanos() + FINISH_TIMEOUT.toNanos();
     TwoPhaseConfig config = TwoPhaseConfig.named(name).withSweepEvery(Duration.ofSeconds(1));
     try (var coordinator = TwoPhaseCoordinator.open(log, config, ticker, participants)) {
       while (true) {
-        coordinator.look();
-        List<String> left = left(coordinator);
-        if (left.isEmpty()) {
+        coordinator.runMaintenance();
+        List<String> unresolved = unresolved(coordinator);
+        if (unresolved.isEmpty()) {
           out.println("nothing is in doubt");
           return CLEAR;
         }
         if (ticker.nanos() - deadline > 0) {
-          left.forEach(out::println);
+          unresolved.forEach(out::println);
           return IN_DOUBT;
         }
-        LockSupport.parkNanos(LOOK_EVERY.toNanos());
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       }
     }
   }
 
-  private static List<String> left(TwoPhaseCoordinator coordinator) {
-    List<String> left = new ArrayList<>();
-    coordinator.operator().unfinished(100).forEach(head -> left.add("unfinished " + head.tx()));
+  private static List<String> unresolved(TwoPhaseCoordinator coordinator) {
+    List<String> unresolved = new ArrayList<>();
+    coordinator.operator().unfinished(100).forEach(head -> unresolved.add("unfinished " + head.tx()));
     InDoubt inDoubt = coordinator.inDoubt();
     for (InDoubt.Prepared each : inDoubt.branches()) {
       if (each.fate() != InDoubt.Fate.FOREIGN) {
-        left.add("prepared " + each.participant() + " " + each.globalId());
+        unresolved.add("prepared " + each.participant() + " " + each.globalId());
       }
     }
-    inDoubt.silent().forEach((who, why) -> left.add("silent " + who + " " + why));
-    return left;
+    inDoubt.silent().forEach((who, why) -> unresolved.add("silent " + who + " " + why));
+    return unresolved;
   }
 }

@@ -17,17 +17,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application's view of a statement, a result set or metadata of a {@link EnlistedConnection}.
- * Every way back to the connection leads to its view, and every statement is reported to it.
+ * A proxy for a statement, result set or metadata object of an {@link EnlistedConnection}. It routes every execution through that connection's checks, and {@code getConnection} returns the connection's proxy, so that the application cannot bypass them by accident.
  */
 final class JdbcView implements InvocationHandler {
   private final EnlistedConnection owner;
   private final Object target;
 
-  /** The view that has returned this one. */
+  /**
+   * The proxy that created this one.
+   */
   private final Object parent;
 
-  /** What a prepared statement runs, or the batch of a plain one. */
+  /**
+   * The SQL of a prepared statement, or the current batch of a plain statement.
+   */
   private final List<SqlText> texts = new ArrayList<>(1);
 
   private JdbcView(EnlistedConnection owner, Object target, Object parent) {
@@ -37,9 +40,8 @@ final class JdbcView implements InvocationHandler {
   }
 
   /**
-   * What the application gets for a result of the driver.
-   *
-   * @param text of a prepared statement
+   * Wraps a value returned by the driver if it gives access to the connection.
+   * @param text the SQL, if the value is a prepared statement
    */
   static @Nullable Object of(
       EnlistedConnection owner,
@@ -65,7 +67,7 @@ final class JdbcView implements InvocationHandler {
   }
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // A view equals itself alone.
+  @SuppressWarnings("ReferenceEquality") // Proxies are compared by identity.
   public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
       throws Throwable {
     Object first = arguments == null ? null : arguments[0];
@@ -117,12 +119,14 @@ final class JdbcView implements InvocationHandler {
     }
   }
 
-  /** What {@code execute} and its like return: a count, counts, or whether there are rows. */
+  /**
+   * Returns whether the return value of an {@code execute} method indicates changed rows.
+   */
   private boolean hasChanged(@Nullable Object result) throws SQLException {
     return switch (result) {
       case Integer count -> count > 0;
       case Long count -> count > 0;
-      // Of a batch; negative where it succeeded and the driver has no count.
+      // A batch count is negative (SUCCESS_NO_INFO) if the driver has no row count.
       case int[] counts -> Arrays.stream(counts).anyMatch(count -> count != 0);
       case long[] counts -> Arrays.stream(counts).anyMatch(count -> count != 0);
       case Boolean isQuery -> !isQuery && ((Statement) target).getUpdateCount() > 0;

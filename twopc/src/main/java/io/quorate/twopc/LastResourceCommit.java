@@ -22,13 +22,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits a transaction that has a branch in the database of the log (last resource commit). All
- * other branches are prepared; then the decision is written in that branch's own local transaction,
- * whose COMMIT makes both durable or neither. The log refuses it under an epoch that is not the
- * newest, and gives no newer one before it has ended.
+ * Commits a transaction that has a branch in the log's database (last resource commit).
+ * 
+ * <p>All other branches are prepared first. The commit decision is then inserted in the last branch's own local transaction, so one COMMIT makes both that branch and the decision durable, or neither. If the response to that COMMIT is lost, the other branches stay prepared until its outcome is known, because either guess could break atomicity.
+ * 
+ * <p>The log rejects the decision of a fenced epoch, and fencing waits for a local transaction that has inserted one. A successor therefore cannot presume an abort for a decision that commits later.
  */
 final class LastResourceCommit {
-  private static final Retry ASK_AGAIN =
+  private static final Retry POLL_BACKOFF =
       Retry.exponential(Duration.ofMillis(20), Duration.ofSeconds(1));
 
   private final TransactionProtocol<?> protocol;
@@ -45,7 +46,9 @@ final class LastResourceCommit {
     this.epoch = epoch;
   }
 
-  /** Returns {@code null} where no participant is known to be the log's database. */
+  /**
+   * Returns an instance, or {@code null} if no participant is known to be the log's database.
+   */
   static @Nullable LastResourceCommit of(
       TransactionProtocol<?> protocol,
       TransactionLog log,
@@ -68,10 +71,9 @@ final class LastResourceCommit {
   }
 
   /**
-   * Whether a branch from the log's pool can carry the decision, which then needs no second
-   * connection from that pool.
+   * Returns whether a branch from the log's pool can be the last resource, which avoids borrowing a second connection from that pool for the decision.
    */
-  boolean canCarry(EnlistedBranch part, EnlistedBranch firstToCommit) {
+  boolean canBeLastResource(EnlistedBranch part, EnlistedBranch firstToCommit) {
     return part.branch() instanceof PostgresBranch branch
         && inSamePool.contains(branch.participant())
         && part.commitOrder() == firstToCommit.commitOrder()
@@ -79,85 +81,86 @@ final class LastResourceCommit {
   }
 
   CompletableFuture<Outcome<TxId>> commit(
-      Ending completion,
+      TransactionCompletion completion,
       TwoPhaseTransaction tx,
       EnlistedBranch[] writers,
-      EnlistedBranch mine,
-      Duration patience) {
-    PreparedBranches held = new PreparedBranches(writers.length);
+      EnlistedBranch lastResource,
+      Duration timeout) {
+    PreparedBranches prepared = new PreparedBranches(writers.length);
     for (EnlistedBranch part : writers) {
-      String refusal = part.equals(mine) ? null : held.prepare(part);
+      String refusal = part.equals(lastResource) ? null : prepared.prepare(part);
       if (refusal != null) {
         return completedFuture(completion.undo(tx, refusal));
       }
     }
-    if (held.isEmpty()) {
-      return completion.commitDirectly(tx, mine);
+    if (prepared.isEmpty()) {
+      return completion.commitOnePhase(tx, lastResource);
     }
-    PostgresBranch branch = (PostgresBranch) mine.branch();
+    PostgresBranch branch = (PostgresBranch) lastResource.branch();
     Instant at;
     try {
       at = log.now();
-      log.append(branch.own(), epoch, protocol.enlist(tx.id(), held.opening().encode(), at));
+      log.append(branch.rawConnection(), epoch, protocol.enlist(tx.id(), prepared.opening().encode(), at));
     } catch (Throwable refused) {
       return completedFuture(completion.undo(tx, String.valueOf(refused.getMessage())));
     }
-    Verdict said = mine.commitDirectly();
-    if (said instanceof Verdict.Unknown) {
-      mine.isInDoubt();
-      said = askAgain(tx.id(), branch, patience);
+    Verdict verdict = lastResource.commitOnePhase();
+    if (verdict instanceof Verdict.Unknown) {
+      lastResource.markInDoubt();
+      verdict = pollCommitResult(tx.id(), branch, timeout);
     }
-    CompletableFuture<Outcome<TxId>> outcome = settle(completion, tx, held, at, said);
+    CompletableFuture<Outcome<TxId>> outcome = finishPrepared(completion, tx, prepared, at, verdict);
     if (outcome == null) {
-      tx.leaveInDoubt(() -> settle(completion, tx, held, at, fate(tx.id(), branch)) != null);
+      tx.leaveInDoubt(() -> finishPrepared(completion, tx, prepared, at, commitResult(tx.id(), branch)) != null);
       return completedFuture(
-          new Outcome.Pending<>(tx.id(), Outcome.Direction.UNDECIDED, List.of(mine.name())));
+          new Outcome.Pending<>(tx.id(), Outcome.Direction.UNDECIDED, List.of(lastResource.name())));
     }
     return outcome;
   }
 
   /**
-   * The result of the COMMIT; still unknown if the database does not tell within {@code patience}.
+   * Polls for the outcome of the COMMIT, which may still be unknown after {@code timeout}.
    */
-  private Verdict askAgain(TxId tx, Branch branch, Duration patience) {
-    long deadline = ticker.nanos() + patience.toNanos();
-    Verdict fate = fate(tx, branch);
-    for (int attempt = 1; isOpen(fate) && ticker.nanos() - deadline < 0; attempt++) {
-      LockSupport.parkNanos(ASK_AGAIN.pauseAfter(attempt, attempt).toNanos());
-      fate = fate(tx, branch);
+  private Verdict pollCommitResult(TxId tx, Branch branch, Duration timeout) {
+    long deadline = ticker.nanos() + timeout.toNanos();
+    Verdict commitResult = commitResult(tx, branch);
+    for (int attempt = 1; isUnresolved(commitResult) && ticker.nanos() - deadline < 0; attempt++) {
+      LockSupport.parkNanos(POLL_BACKOFF.pauseAfter(attempt, attempt).toNanos());
+      commitResult = commitResult(tx, branch);
     }
-    return fate;
+    return commitResult;
   }
 
   /**
-   * If the database cannot tell by the transaction's number, because it has failed meanwhile, the
-   * log can: the decision is there if, and only if, the commit succeeded.
+   * Looks up the outcome of the COMMIT. If a crash or failover has made the PostgreSQL transaction ID unreliable, it reads the log, which contains the decision if and only if the COMMIT succeeded.
    */
-  private Verdict fate(TxId tx, Branch branch) {
-    Verdict fate = branch.readBack();
-    if (!(fate instanceof Verdict.Conflict)) {
-      return fate;
+  private Verdict commitResult(TxId tx, Branch branch) {
+    Verdict commitResult = branch.readBack();
+    if (!(commitResult instanceof Verdict.Conflict)) {
+      return commitResult;
     }
     try {
       return log.read(tx).isEmpty()
           ? new Verdict.No("its commit did not take effect")
           : Branch.NOTHING;
-    } catch (Throwable away) {
-      return new Verdict.Unknown(away.toString());
+    } catch (Throwable unreachable) {
+      return new Verdict.Unknown(unreachable.toString());
     }
   }
 
-  private static boolean isOpen(Verdict fate) {
-    return !(fate instanceof Verdict.Ok) && !(fate instanceof Verdict.No);
+  private static boolean isUnresolved(Verdict commitResult) {
+    return !(commitResult instanceof Verdict.Ok) && !(commitResult instanceof Verdict.No);
   }
 
-  /** Continues with the result of the COMMIT; {@code null} as long as that is not known. */
-  private static @Nullable CompletableFuture<Outcome<TxId>> settle(
-      Ending completion, TwoPhaseTransaction tx, PreparedBranches held, Instant at, Verdict fate) {
-    return switch (fate) {
+  /**
+   * Commits or rolls back the prepared branches to match the last resource. Returns {@code null} if the outcome of its COMMIT is still unknown.
+   */
+  private static @Nullable CompletableFuture<Outcome<TxId>> finishPrepared(
+      TransactionCompletion completion, TwoPhaseTransaction tx, PreparedBranches prepared, Instant at, Verdict commitResult) {
+    return switch (commitResult) {
       case Verdict.Ok committed -> {
-        tx.keep(held.parts());
-        yield completion.carryOut(tx, held.opening(), at);
+        tx.keep(prepared.parts());
+        yield completion.deliverCommit(tx, prepared.opening(), at);
       }
       case Verdict.No(String reason) -> completedFuture(completion.undo(tx, reason));
       case Verdict.Conflict conflict -> null;

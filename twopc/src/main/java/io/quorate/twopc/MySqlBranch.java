@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Handles settings, savepoints and write detection for an XA branch on MySQL or MariaDB. */
 final class MySqlBranch {
-  /** A savepoint that is set in SQL, because the drivers refuse their own in a branch. */
+  /**
+   * A savepoint that is set with SQL, because the drivers reject JDBC savepoints in an XA branch.
+   */
   private record SqlSavepoint(int id, String name) implements Savepoint {
     @Override
     public int getSavepointId() {
@@ -51,13 +53,15 @@ final class MySqlBranch {
     writesBefore = writes();
   }
 
-  /** Fails now for what would otherwise be missed only during recovery. */
+  /**
+   * Checks the server version and the privilege for XA RECOVER before recovery depends on them.
+   */
   static void requireRecoverable(Connection connection) throws SQLException {
     MySqlServer.requireVersion(connection, "8.0.30", "10.5.2");
     try {
       Statements.execute(connection, "xa recover");
     } catch (SQLException refused) {
-      if (Statements.isNoAnswer(refused)) {
+      if (Statements.isOutcomeUnknown(refused)) {
         throw refused;
       }
       throw new SQLException(
@@ -68,7 +72,9 @@ final class MySqlBranch {
     }
   }
 
-  /** Unlike update counts, the session's counters include functions and exclude unchanged rows. */
+  /**
+   * Returns the session's count of row writes. Unlike JDBC update counts, it includes writes by stored functions and excludes unchanged rows.
+   */
   private long writes() throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet counters =
@@ -91,7 +97,9 @@ final class MySqlBranch {
     return !hasWritten;
   }
 
-  /** Applies a setting to a branch without statements. The server reads settings at XA START. */
+  /**
+   * Restarts a branch that has run no statements, to apply a setting that is read at XA START.
+   */
   void restart(Setter setter) throws Throwable {
     resource.end(xid, XAResource.TMSUCCESS);
     resource.rollback(xid);

@@ -10,15 +10,21 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A branch in PostgreSQL, on the connection that its work was done on. */
+/**
+ * A PostgreSQL branch, together with the connection on which the application did its work.
+ */
 final class PostgresBranch implements Branch {
-  private static final String ORIGIN = XactId.LIFE + ", " + ServerIdentity.START;
-  private static final String NUMBER = "select pg_current_xact_id_if_assigned(), " + ORIGIN;
+  private static final String ORIGIN = XactId.INCARNATION + ", " + ServerIdentity.START;
+  private static final String SELECT_XID = "select pg_current_xact_id_if_assigned(), " + ORIGIN;
 
-  /** A change of foreign tables alone assigns no number, and its commit matters all the same. */
-  private static final String NEW_NUMBER = "select pg_current_xact_id(), " + ORIGIN;
+  /**
+   * Forces the assignment of a transaction ID. A transaction that writes only to foreign tables has none, but must not be treated as read-only.
+   */
+  private static final String ASSIGN_XID = "select pg_current_xact_id(), " + ORIGIN;
 
-  /** A change of rows holds a stronger lock on its table than reading or locking them. */
+  /**
+   * Counts the locks that indicate a write. Reading or locking rows takes weaker table locks.
+   */
   private static final String WRITE_LOCKS =
       "select count(*) from pg_locks where pid = pg_backend_pid() and locktype in ('relation',"
           + " 'object') and mode not in ('AccessShareLock', 'RowShareLock')";
@@ -26,9 +32,11 @@ final class PostgresBranch implements Branch {
   private final PostgresStore store;
   private final BranchId id;
   private final String participant;
-  private final EnlistedConnection pinned;
+  private final EnlistedConnection enlisted;
 
-  /** None before the first write. */
+  /**
+   * The PostgreSQL transaction ID, once it has been assigned and queried.
+   */
   private XactId xact = XactId.NONE;
 
   private volatile Stage stage = Stage.WORKING;
@@ -39,22 +47,30 @@ final class PostgresBranch implements Branch {
 
   private enum Stage {
     WORKING,
-    /** It has written nothing, and waits for the others. */
+    /**
+     * Read-only. The branch keeps its locks until the writers have finished.
+     */
     READ,
 
-    /** PREPARE was sent: it may be prepared. */
+    /**
+     * PREPARE was sent, so the branch may be prepared.
+     */
     ASKED,
-    /** Without a connection, and perhaps prepared. */
+    /**
+     * The branch no longer has its connection, and may be prepared.
+     */
     LOST,
-    /** It has ended, or another coordinator will end it. */
+    /**
+     * The branch has ended or was left to recovery.
+     */
     OVER
   }
 
-  PostgresBranch(PostgresStore store, BranchId id, String participant, EnlistedConnection pinned) {
+  PostgresBranch(PostgresStore store, BranchId id, String participant, EnlistedConnection enlisted) {
     this.store = store;
     this.id = id;
     this.participant = participant;
-    this.pinned = pinned;
+    this.enlisted = enlisted;
   }
 
   @Override
@@ -69,17 +85,17 @@ final class PostgresBranch implements Branch {
 
   @Override
   public Connection connection() {
-    return pinned.view();
+    return enlisted.view();
   }
 
   @Override
   public boolean isKnownToHaveWritten() {
-    return pinned.isKnownToHaveWritten();
+    return enlisted.isKnownToHaveWritten();
   }
 
   @Override
   public EnlistedConnection enlistedConnection() {
-    return pinned;
+    return enlisted;
   }
 
   @Override
@@ -87,26 +103,27 @@ final class PostgresBranch implements Branch {
     return stage == Stage.WORKING;
   }
 
-  /** The connection itself, for {@link LastResourceCommit}, which writes the decision on it. */
-  Connection own() {
-    return pinned.connection();
+  /**
+   * Returns the underlying connection, on which {@link LastResourceCommit} writes the decision.
+   */
+  Connection rawConnection() {
+    return enlisted.connection();
   }
 
   /**
    * {@inheritDoc}
-   *
-   * <p>A transaction gets its number with its first write. The query for it fails if a statement
-   * has failed before, even if the application has ignored that.
+   * 
+   * <p>PostgreSQL assigns a transaction ID at the first write, so a transaction without one is read-only. The query for the ID fails if an earlier statement failed, even if the application ignored that error.
    */
   @Override
   public boolean hasOnlyRead() throws SQLException {
-    if (isNumbered() || stage == Stage.READ) {
+    if (hasXid() || stage == Stage.READ) {
       return stage == Stage.READ;
     }
-    pinned.over();
-    // Prepared: each connection parses and plans it once.
+    enlisted.revoke();
+    // A prepared statement lets the connection reuse the query plan.
     try (PreparedStatement statement =
-            pinned.connection().prepareStatement(isKnownToHaveWritten() ? NEW_NUMBER : NUMBER);
+            enlisted.connection().prepareStatement(isKnownToHaveWritten() ? ASSIGN_XID : SELECT_XID);
         ResultSet row = statement.executeQuery()) {
       row.next();
       String assigned = row.getString(1);
@@ -115,23 +132,25 @@ final class PostgresBranch implements Branch {
               ? XactId.NONE
               : new XactId(assigned, row.getString(2), server(ServerIdentity.start(row, 3)));
     }
-    if (isNumbered()) {
+    if (hasXid()) {
       return false;
     }
     stage = Stage.READ;
     return true;
   }
 
-  /** As {@link #hasOnlyRead}, for a branch that has got its number by locking rows. */
+  /**
+   * Marks the branch as read-only if it has a transaction ID only because it locked rows, and returns whether it is read-only.
+   */
   boolean hasOnlyLocked() throws SQLException {
-    if (pinned.commitOrder() == 2 && Statements.value(own(), WRITE_LOCKS).equals("0")) {
+    if (enlisted.commitOrder() == 2 && Statements.value(rawConnection(), WRITE_LOCKS).equals("0")) {
       stage = Stage.READ;
     }
     return stage == Stage.READ;
   }
 
   private String server(Instant start) throws SQLException {
-    return store.servers().of(own(), start);
+    return store.servers().of(rawConnection(), start);
   }
 
   @Override
@@ -145,15 +164,15 @@ final class PostgresBranch implements Branch {
       return;
     }
     if (!commit) {
-      rollBackHere();
+      rollBackUnprepared();
       return;
     }
     try {
-      pinned.session().beforeCommit();
-      own().commit();
+      enlisted.session().beforeCommit();
+      rawConnection().commit();
       free();
-    } catch (Throwable nothingIsLost) {
-      rollBackHere();
+    } catch (Throwable failure) {
+      rollBackUnprepared();
     }
   }
 
@@ -161,30 +180,30 @@ final class PostgresBranch implements Branch {
   public void detach() {
     if (stage == Stage.ASKED) {
       stage = Stage.LOST;
-      pinned.giveBack();
+      enlisted.giveBack();
     }
   }
 
-  private boolean isNumbered() {
+  private boolean hasXid() {
     return !xact.number().isEmpty();
   }
 
   private void free() {
     stage = Stage.OVER;
-    pinned.giveBack();
+    enlisted.giveBack();
   }
 
-  private void lose(Stage next) {
+  private void discardConnection(Stage next) {
     stage = next;
-    pinned.discard();
+    enlisted.discard();
   }
 
   /**
    * {@inheritDoc}
-   *
-   * <p>In a transaction that has failed, PREPARE is a rollback that reports success. The query sent
-   * before it in the same message fails then, and the server skips the PREPARE. Where the answer is
-   * lost, so may be the number: what is prepared after the rollback is found by a sweep.
+   * 
+   * <p>In an aborted transaction, PREPARE TRANSACTION rolls back without an error. Taking that for a yes vote would commit the other branches without this one. PREPARE is therefore preceded, in the same message, by a statement that fails in an aborted transaction and makes the server skip the rest.
+   * 
+   * <p>If the response is lost, the transaction ID may be unknown, and the coordinator's rollback may overtake the PREPARE. The recovery scan rolls back such a branch later.
    */
   @Override
   public Verdict prepare() {
@@ -197,8 +216,8 @@ final class PostgresBranch implements Branch {
         return new Verdict.Ok(evidence());
       }
       case LOST -> {
-        return isNumbered()
-            ? store.prove(id, evidence())
+        return hasXid()
+            ? store.recoverVote(id, evidence())
             : new Verdict.No("its connection was lost");
       }
       case OVER -> {
@@ -209,43 +228,44 @@ final class PostgresBranch implements Branch {
       if (!isKnownToHaveWritten() && hasOnlyRead()) {
         return NOTHING;
       }
-      pinned.over();
-      pinned.session().beforeCommit();
+      enlisted.revoke();
+      enlisted.session().beforeCommit();
       stage = Stage.ASKED;
       return sendPrepare();
     } catch (Throwable failed) {
-      if (!(failed instanceof SQLException reported) || Statements.isNoAnswer(reported)) {
-        lose(Stage.LOST);
+      if (!(failed instanceof SQLException reported) || Statements.isOutcomeUnknown(reported)) {
+        discardConnection(Stage.LOST);
         return new Verdict.Unknown(failed.toString());
       }
-      rollBackHere();
+      rollBackUnprepared();
       return new Verdict.No(String.valueOf(failed.getMessage()));
     }
   }
 
   private Verdict sendPrepare() throws SQLException {
     String prepare = "prepare transaction '" + id.gid() + "'";
-    if (isNumbered()) {
-      // Fails as a query does, but needs no plan; PREPARE would check the constraints anyway.
-      Statements.execute(own(), "set constraints all immediate; " + prepare);
-      own().setAutoCommit(true);
+    if (hasXid()) {
+      // SET CONSTRAINTS is a cheap check for an aborted transaction: it needs no plan, and PREPARE
+      // would check the deferred constraints anyway.
+      Statements.execute(rawConnection(), "set constraints all immediate; " + prepare);
+      rawConnection().setAutoCommit(true);
       xact = xact.onDisk();
       return new Verdict.Ok(evidence());
     }
-    String server = store.servers().remembered(own());
-    try (Statement statement = own().createStatement()) {
+    String server = store.servers().remembered(rawConnection());
+    try (Statement statement = rawConnection().createStatement()) {
       boolean unused =
           statement.execute(
               "select pg_current_xact_id()"
                   + (server == null ? ", pg_backend_pid(), " + ServerIdentity.START : "")
                   + "; "
                   + prepare);
-      own().setAutoCommit(true);
+      rawConnection().setAutoCommit(true);
       try (ResultSet row = statement.getResultSet()) {
         row.next();
         if (server == null) {
           server = server(ServerIdentity.start(row, 3));
-          store.servers().remember(own(), row.getInt(2), server);
+          store.servers().remember(rawConnection(), row.getInt(2), server);
         }
         xact = new XactId(row.getString(1), "", server);
       }
@@ -254,8 +274,7 @@ final class PostgresBranch implements Branch {
   }
 
   /**
-   * Whether the error of a COMMIT is that of a constraint or a trigger; any other may be a
-   * pooler's.
+   * Returns whether an error proves that the COMMIT was rejected, for example by a constraint or trigger. Other errors may come from a connection pooler after the server has committed.
    */
   private static boolean isRefusal(SQLException failed) {
     return SqlFailures.commitWasRefused(failed)
@@ -276,7 +295,7 @@ final class PostgresBranch implements Branch {
         yield NOTHING;
       }
       case WORKING -> {
-        rollBackHere();
+        rollBackUnprepared();
         yield NOTHING;
       }
       case ASKED, LOST -> finish(false, attempt);
@@ -284,64 +303,64 @@ final class PostgresBranch implements Branch {
   }
 
   /**
-   * Without a connection there is nothing to do: the server rolls back when it detects the loss.
+   * Rolls back an unprepared branch. If that fails, closing the connection has the same effect.
    */
-  private void rollBackHere() {
-    pinned.over();
+  private void rollBackUnprepared() {
+    enlisted.revoke();
     try {
-      pinned.session().beforeRollback();
-      pinned.connection().rollback();
+      enlisted.session().beforeRollback();
+      enlisted.connection().rollback();
       free();
     } catch (Throwable gone) {
-      lose(Stage.OVER);
+      discardConnection(Stage.OVER);
     }
   }
 
   private Verdict finish(boolean commit, int attempt) {
     if (stage == Stage.ASKED) {
       try {
-        Verdict verdict = store.finish(pinned.connection(), id, commit, xact);
-        pinned.giveBack();
+        Verdict verdict = store.finish(enlisted.connection(), id, commit, xact);
+        enlisted.giveBack();
         stage = Stage.LOST;
         return verdict;
       } catch (Throwable gone) {
-        lose(Stage.LOST);
+        discardConnection(Stage.LOST);
       }
     }
     return store.finish(id, commit, evidence(), attempt);
   }
 
   @Override
-  public Verdict commitDirectly() {
-    pinned.over();
+  public Verdict commitOnePhase() {
+    enlisted.revoke();
     try {
       if (hasOnlyRead()) {
         return NOTHING;
       }
-      pinned.session().beforeCommit();
+      enlisted.session().beforeCommit();
     } catch (Throwable beforeTheCommit) {
-      rollBackHere();
+      rollBackUnprepared();
       return new Verdict.No(String.valueOf(beforeTheCommit.getMessage()));
     }
     try {
-      pinned.connection().commit();
+      enlisted.connection().commit();
       free();
       return NOTHING;
     } catch (Throwable failed) {
       if (failed instanceof SQLException reported && isRefusal(reported)) {
-        rollBackHere();
+        rollBackUnprepared();
         return new Verdict.No(String.valueOf(failed.getMessage()));
       }
       commitError = ": " + failed.getMessage();
-      lose(Stage.OVER);
+      discardConnection(Stage.OVER);
       return new Verdict.Unknown(failed.toString());
     }
   }
 
   @Override
   public Verdict readBack() {
-    Verdict fate = store.readBack(evidence());
-    return fate instanceof Verdict.No(String reason) ? new Verdict.No(reason + commitError) : fate;
+    Verdict commitResult = store.readBack(evidence());
+    return commitResult instanceof Verdict.No(String reason) ? new Verdict.No(reason + commitError) : commitResult;
   }
 
   @Override
@@ -351,8 +370,8 @@ final class PostgresBranch implements Branch {
 
   @Override
   public void abandon() {
-    pinned.cancel();
-    pinned.discard();
+    enlisted.cancel();
+    enlisted.discard();
   }
 
   @Override
@@ -360,7 +379,7 @@ final class PostgresBranch implements Branch {
     if (stage == Stage.WORKING
         || stage == Stage.ASKED
         || (stage == Stage.READ && !released.getAndSet(true))) {
-      lose(Stage.OVER);
+      discardConnection(Stage.OVER);
     }
   }
 }

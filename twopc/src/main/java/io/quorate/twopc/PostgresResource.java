@@ -12,8 +12,7 @@ import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The XA resource of PostgreSQL's driver, which reports success for a transaction that an error has
- * rolled back. XA has no {@code unwrap}, so it is looked for in the fields of a pool's wrappers.
+ * The XA resource of PostgreSQL's driver. It needs extra checks, because it reports success for a transaction that an error has rolled back. XA has no {@code unwrap}, so the resource is found by reflection on the fields of a pool's wrappers.
  */
 record PostgresResource(XAResource driver) {
   private static final int WRAPPERS_MAX = 4;
@@ -37,7 +36,9 @@ record PostgresResource(XAResource driver) {
         }
       };
 
-  /** The one that a resource is or wraps; {@code null} with another driver. */
+  /**
+   * Returns the PostgreSQL resource that {@code resource} is or wraps, or {@code null} if none.
+   */
   static @Nullable PostgresResource behind(XAResource resource) {
     return find(resource, WRAPPERS_MAX);
   }
@@ -72,16 +73,14 @@ record PostgresResource(XAResource driver) {
   }
 
   /**
-   * Keeps {@code autosave=always} from hiding errors: it becomes {@code conservative}, which rolls
-   * back only what the driver repeats.
-   *
-   * @return whether it was changed, and {@link #hideErrorsAgain} is due
+   * Changes the driver's {@code autosave=always}, which lets a transaction commit after a failed statement, to {@code conservative}, which rolls back only statements that the driver retries.
+   * @return whether the setting was changed, in which case {@link #restoreAutosave} must be called
    */
-  boolean showErrors() {
+  boolean restrictAutosave() {
     return changeAutosave("ALWAYS", "CONSERVATIVE");
   }
 
-  void hideErrorsAgain() {
+  void restoreAutosave() {
     boolean unused = changeAutosave("CONSERVATIVE", "ALWAYS");
   }
 

@@ -15,30 +15,34 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL by its own statements ({@code PREPARE TRANSACTION}, {@code COMMIT PREPARED}), without
- * XA.
- *
- * <p>After a failure the state of a branch is read back from the server: {@code pg_prepared_xacts}
- * says whether it is still prepared, {@code pg_xact_status} whether it has committed.
+ * A resource manager that uses PostgreSQL's native {@code PREPARE TRANSACTION} and {@code COMMIT PREPARED} instead of XA.
+ * 
+ * <p>After a failure, it queries the server for the state of a branch: {@code pg_prepared_xacts} shows whether it is still prepared, and {@code pg_xact_status} whether it has committed.
  */
 final class PostgresStore implements ResourceManager {
-  /** The number of a transaction is beyond those that were given out. */
+  /**
+   * The SQLSTATE of {@code pg_xact_status} for a transaction ID that has not been assigned yet.
+   */
   private static final String FUTURE = "22023";
 
   private static final String SERVER =
       "select pg_is_in_recovery() or current_setting('transaction_read_only')::bool, exists(select"
           + " 1 from pg_prepared_xacts where gid = ?), "
-          + XactId.LIFE
+          + XactId.INCARNATION
           + ", "
           + ServerIdentity.START;
   private static final String STATUS =
-      "select pg_xact_status(nullif(?, '')::xid8), " + XactId.LIFE + ", " + ServerIdentity.START;
+      "select pg_xact_status(nullif(?, '')::xid8), " + XactId.INCARNATION + ", " + ServerIdentity.START;
 
-  /** A connection that is silent for so long is given up, and another one is tried. */
-  private static final int SILENCE_MILLIS = 30_000;
+  /**
+   * The network timeout for recovery statements, unless the connection already has one.
+   */
+  private static final int NETWORK_TIMEOUT_MILLIS = 30_000;
 
-  /** Ends the connection that a transaction is on; allowed to the role that opened it. */
-  private static final String HANG_UP =
+  /**
+   * Terminates the backend that runs a transaction. A role may do so for its own sessions.
+   */
+  private static final String TERMINATE_BACKEND =
       "select pg_terminate_backend(pid) from pg_stat_activity where backend_xid = ?::xid8::xid";
 
   private final DataSource source;
@@ -70,13 +74,15 @@ final class PostgresStore implements ResourceManager {
     T on(Connection connection) throws SQLException;
   }
 
-  /** Statements that each stand for themselves, whatever the pool's connections are set to. */
-  private <T> T alone(Work<T> work) throws SQLException {
+  /**
+   * Runs work on a borrowed connection in autocommit mode, regardless of the pool's settings.
+   */
+  private <T> T withAutoCommit(Work<T> work) throws SQLException {
     try (Connection connection = source.getConnection()) {
       boolean autoCommit = connection.getAutoCommit();
       connection.setAutoCommit(true);
-      int silence = connection.getNetworkTimeout();
-      connection.setNetworkTimeout(Runnable::run, silence == 0 ? SILENCE_MILLIS : silence);
+      int timeoutMillis = connection.getNetworkTimeout();
+      connection.setNetworkTimeout(Runnable::run, timeoutMillis == 0 ? NETWORK_TIMEOUT_MILLIS : timeoutMillis);
       try {
         return work.on(connection);
       } catch (SQLException failed) {
@@ -84,7 +90,7 @@ final class PostgresStore implements ResourceManager {
         throw failed;
       } finally {
         if (!connection.isClosed()) {
-          connection.setNetworkTimeout(Runnable::run, silence);
+          connection.setNetworkTimeout(Runnable::run, timeoutMillis);
           connection.setAutoCommit(autoCommit);
         }
       }
@@ -94,13 +100,15 @@ final class PostgresStore implements ResourceManager {
   @Override
   public Verdict finish(BranchId id, boolean commit, byte[] held, int attempt) {
     try {
-      return alone(connection -> finish(connection, id, commit, XactId.decode(held)));
-    } catch (Throwable away) {
-      return new Verdict.Unknown(away.toString());
+      return withAutoCommit(connection -> finish(connection, id, commit, XactId.decode(held)));
+    } catch (Throwable unreachable) {
+      return new Verdict.Unknown(unreachable.toString());
     }
   }
 
-  /** Ends a branch on a connection that has no transaction. */
+  /**
+   * Commits or rolls back a prepared branch, on a connection without an open transaction.
+   */
   Verdict finish(Connection connection, BranchId id, boolean commit, XactId xact)
       throws SQLException {
     String refusal;
@@ -110,16 +118,18 @@ final class PostgresStore implements ResourceManager {
     } catch (SQLException refused) {
       refusal = String.valueOf(refused.getMessage());
     }
-    return truth(connection, id, commit, xact, refusal);
+    return verifyFinished(connection, id, commit, xact, refusal);
   }
 
   /** Derives a verdict from whether a branch is prepared, and from its transaction's status. */
-  private interface Reading {
-    Verdict of(boolean isPrepared, @Nullable String status, String life);
+  private interface StateInterpreter {
+    Verdict of(boolean isPrepared, @Nullable String status, String incarnation);
   }
 
-  /** A listed global id counts on any primary, a number only on the server that gave it. */
-  private Verdict ask(Connection connection, String gid, XactId xact, Reading reading)
+  /**
+   * Queries the state of a branch on the primary. An entry in {@code pg_prepared_xacts} is valid on any primary, but the status of a transaction ID only on the server that assigned it.
+   */
+  private Verdict queryState(Connection connection, String gid, XactId xact, StateInterpreter interpreter)
       throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(SERVER)) {
       select.setString(1, gid);
@@ -130,25 +140,25 @@ final class PostgresStore implements ResourceManager {
               "the server is read-only, and may lag (expected: the primary)",
               SqlFailures.READ_ONLY);
         }
-        String life = row.getString(3);
+        String incarnation = row.getString(3);
         Instant start = ServerIdentity.start(row, 4);
         boolean isSame =
             xact.server().isEmpty() || xact.server().equals(servers.of(connection, start));
-        return reading.of(
+        return interpreter.of(
             row.getBoolean(2),
-            isSame ? status(connection, xact, life, start) : XactId.FOREIGN,
-            life);
+            isSame ? status(connection, xact, incarnation, start) : XactId.FOREIGN,
+            incarnation);
       }
     }
   }
 
   private static @Nullable String status(
-      Connection connection, XactId xact, String life, Instant start) throws SQLException {
+      Connection connection, XactId xact, String incarnation, Instant start) throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(STATUS)) {
       select.setString(1, xact.number());
       try (ResultSet row = select.executeQuery()) {
         row.next();
-        if (!row.getString(2).equals(life) || !ServerIdentity.start(row, 3).equals(start)) {
+        if (!row.getString(2).equals(incarnation) || !ServerIdentity.start(row, 3).equals(start)) {
           throw new SQLException("a pooler has changed the server between two statements", "08006");
         }
         return row.getString(1);
@@ -161,56 +171,57 @@ final class PostgresStore implements ResourceManager {
     }
   }
 
-  private Verdict truth(
+  private Verdict verifyFinished(
       Connection connection, BranchId id, boolean commit, XactId xact, String refusal)
       throws SQLException {
-    return ask(
+    return queryState(
         connection,
         id.gid(),
         xact,
-        (isPrepared, status, life) ->
+        (isPrepared, status, incarnation) ->
             isPrepared
                 ? new Verdict.Unknown("still prepared: " + refusal)
-                : xact.ended(commit, status, life));
+                : xact.ended(commit, status, incarnation));
   }
 
   /**
    * {@inheritDoc}
-   *
-   * <p>Where its transaction still runs, on a connection of a coordinator that was replaced, that
-   * connection is ended: otherwise it could still prepare the branch after this check, unnoticed.
+   * 
+   * <p>If the transaction is still running on a replaced coordinator's connection, that backend is terminated and the result is {@code Ongoing}. A no vote at this point would be unsafe: the old coordinator could still prepare the branch and report a commit to its caller.
    */
   @Override
-  public Verdict prove(BranchId id, byte[] evidence) {
+  public Verdict recoverVote(BranchId id, byte[] evidence) {
     XactId xact = XactId.decode(evidence);
     try {
-      return alone(connection -> prove(connection, id, xact));
+      return withAutoCommit(connection -> recoverVote(connection, id, xact));
     } catch (Throwable failed) {
       return new Verdict.Unknown(failed.toString());
     }
   }
 
-  private Verdict prove(Connection connection, BranchId id, XactId xact) throws SQLException {
+  private Verdict recoverVote(Connection connection, BranchId id, XactId xact) throws SQLException {
     Verdict verdict =
-        ask(
+        queryState(
             connection,
             id.gid(),
             xact,
-            (isPrepared, status, life) ->
+            (isPrepared, status, incarnation) ->
                 isPrepared
                     ? new Verdict.Ok(xact.onDisk().encode())
-                    : xact.neverPrepared(status, life));
-    return hangUp(connection, HANG_UP, xact, verdict);
+                    : xact.neverPrepared(status, incarnation));
+    return terminateIfRunning(connection, TERMINATE_BACKEND, xact, verdict);
   }
 
-  /** Ends the connection of a transaction that still runs; returns the verdict. */
-  private static Verdict hangUp(Connection connection, String sql, XactId xact, Verdict verdict) {
+  /**
+   * Terminates the transaction's backend if the verdict is {@code Ongoing}. Returns the verdict.
+   */
+  private static Verdict terminateIfRunning(Connection connection, String sql, XactId xact, Verdict verdict) {
     if (verdict instanceof Verdict.Ongoing) {
       try (PreparedStatement end = connection.prepareStatement(sql)) {
         end.setString(1, xact.number());
         end.execute();
       } catch (SQLException notAllowed) {
-        // Then it ends when the server or its client closes the connection.
+        // Keep polling: the transaction ends when the server or the client closes the connection.
         return verdict;
       }
     }
@@ -221,16 +232,16 @@ final class PostgresStore implements ResourceManager {
   public Verdict readBack(byte[] evidence) {
     XactId xact = XactId.decode(evidence);
     try {
-      return alone(
+      return withAutoCommit(
           connection -> {
-            Verdict fate =
-                ask(
+            Verdict commitResult =
+                queryState(
                     connection,
                     "",
                     xact,
-                    (isPrepared, status, life) -> xact.committed(status, life));
-            // A server that never got the COMMIT would wait for it, with all locks.
-            return hangUp(connection, HANG_UP + " and state = 'idle in transaction'", xact, fate);
+                    (isPrepared, status, incarnation) -> xact.committed(status, incarnation));
+            // If the COMMIT never arrived, the backend would stay idle and keep its locks.
+            return terminateIfRunning(connection, TERMINATE_BACKEND + " and state = 'idle in transaction'", xact, commitResult);
           });
     } catch (Throwable failed) {
       return new Verdict.Unknown(failed.toString());
@@ -239,7 +250,7 @@ final class PostgresStore implements ResourceManager {
 
   @Override
   public List<Prepared> prepared() throws SQLException {
-    return alone(
+    return withAutoCommit(
         connection -> {
           List<Prepared> found = new ArrayList<>();
           try (Statement statement = connection.createStatement();
@@ -260,6 +271,6 @@ final class PostgresStore implements ResourceManager {
 
   @Override
   public void close() {
-    // The data source is the application's.
+    // The application owns the data source.
   }
 }

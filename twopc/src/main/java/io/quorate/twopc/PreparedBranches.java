@@ -9,29 +9,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Branches that are prepared one after the other on this thread, before anything is logged: if one
- * refuses, there is nothing to write, and if all agree, the first record is the decision.
+ * Prepares branches sequentially on the current thread, before anything is logged. If one votes no, no log record is needed (presumed abort). If all vote yes, the first record is the decision.
  */
 final class PreparedBranches {
   private final List<EnlistedBranch> parts;
   private final List<BranchPlan> plans;
-  private final List<byte[]> answers;
+  private final List<byte[]> votes;
 
   PreparedBranches(int atMost) {
     parts = new ArrayList<>(atMost);
     plans = new ArrayList<>(atMost);
-    answers = new ArrayList<>(atMost);
+    votes = new ArrayList<>(atMost);
   }
 
-  /** Prepares one more; returns why that failed, or {@code null}. */
+  /**
+   * Prepares a branch. Returns the reason for a failure, or {@code null} on success.
+   */
   @Nullable String prepare(EnlistedBranch part) {
     Verdict verdict = part.perform(Phase.TRY, 1);
     return switch (verdict) {
-      case Verdict.Ok(byte[] answer) -> {
-        if (answer.length > 0) {
+      case Verdict.Ok(byte[] vote) -> {
+        if (vote.length > 0) {
           parts.add(part);
           plans.add(Branches.toPrepare(part.branch()));
-          answers.add(answer);
+          votes.add(vote);
         }
         yield null;
       }
@@ -42,7 +43,9 @@ final class PreparedBranches {
     };
   }
 
-  /** Whether all that were prepared have written nothing. */
+  /**
+   * Returns whether all branches so far have voted read-only.
+   */
   boolean isEmpty() {
     return parts.isEmpty();
   }
@@ -51,8 +54,10 @@ final class PreparedBranches {
     return parts.toArray(EnlistedBranch[]::new);
   }
 
-  /** The input for a transaction that is decided when it begins. */
+  /**
+   * Returns the protocol input that logs the commit decision for these branches.
+   */
   Opening opening() {
-    return Opening.held(plans, answers);
+    return Opening.held(plans, votes);
   }
 }

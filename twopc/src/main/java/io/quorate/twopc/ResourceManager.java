@@ -7,38 +7,42 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A kind of participant. Safe for use by many threads. */
+/**
+ * The database-specific operations of a participant. Implementations are thread-safe.
+ */
 interface ResourceManager {
 
   /** A prepared transaction that a database holds; it may belong to another program. */
   record Prepared(String globalId, @Nullable BranchId id, @Nullable Instant since) {}
 
-  /** A connection outside of any transaction of a coordinator. */
+  /**
+   * Returns a connection that is not part of a distributed transaction.
+   */
   Connection connection() throws SQLException;
 
   /** Begins a branch on a connection of its own. */
   Branch begin(BranchId id, String participant) throws SQLException;
 
   /**
-   * Ends a prepared branch, from any connection. Error codes are not relied on: the result is what
-   * the database holds afterwards.
-   *
-   * @param held the answer of the branch's prepare; empty where that is not known
-   * @param attempt 1 for the first
+   * Commits or rolls back a prepared branch from any connection. After an error, the verdict is based on the branch's state in the database, because error codes alone are unreliable.
+   * @param held the result of the branch's prepare, or an empty array if that is unknown
+   * @param attempt the attempt number, starting at 1
    */
   Verdict finish(BranchId id, boolean commit, byte[] held, int attempt);
 
   /**
-   * Whether a branch that has not been ended yet is prepared, by its evidence: Ok with the answer
-   * of its prepare, or No. After {@link Verdict.No} it never will be prepared; where necessary,
-   * this method makes sure of that.
+   * Recovers the vote of an unfinished branch from its {@link Branch#evidence}. Returns Ok, with the result of the prepare, if the branch is prepared. Returns {@link Verdict.No} only if it is not prepared and never can be, because a late prepare could commit a staged transaction that recovery has aborted.
    */
-  Verdict prove(BranchId id, byte[] evidence);
+  Verdict recoverVote(BranchId id, byte[] evidence);
 
-  /** The result of a commit without a first phase, read back by the branch's evidence. */
+  /**
+   * Looks up the outcome of a one-phase commit by the branch's {@link Branch#evidence}.
+   */
   Verdict readBack(byte[] evidence);
 
-  /** All branches that are prepared. */
+  /**
+   * Lists all prepared transactions in the database.
+   */
   List<Prepared> prepared() throws SQLException;
 
   /** Closes idle connections. */

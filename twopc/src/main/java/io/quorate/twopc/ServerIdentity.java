@@ -16,16 +16,18 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a PostgreSQL server from one that has taken its place. A restart keeps the identity; a
- * logical replica has another system identifier, a promoted standby another timeline, and a copy
- * another address. Read once for each start of the server. Thread-safe.
+ * Distinguishes a PostgreSQL server from one that has replaced it. A restart keeps the identity, whereas a logical replica has a different system identifier, a promoted standby a different timeline, and a copy a different address. The identity is cached until the server restarts. Thread-safe.
  */
 final class ServerIdentity {
-  /** SQL that is cheap enough for every transaction; see {@link #of}. */
+  /**
+   * SQL for the server's start time, which is the cache key and is cheap enough to read every time.
+   */
   static final String START = "timestamptz_send(pg_postmaster_start_time())";
 
-  /** From which PostgreSQL counts microseconds. */
-  private static final Instant ZERO = Instant.parse("2000-01-01T00:00:00Z");
+  /**
+   * The origin of PostgreSQL's binary timestamps, which count microseconds.
+   */
+  private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
 
   private static final String IDENTITY =
       "select "
@@ -37,15 +39,21 @@ final class ServerIdentity {
 
   private volatile Known known = new Known(Instant.MIN, "");
 
-  /** By the driver's connections that no pooler can lead to another server. */
+  /**
+   * The identity for each physical connection that reaches its server without a pooler.
+   */
   private final Map<Object, String> direct = Collections.synchronizedMap(new WeakHashMap<>());
 
-  /** The identity, if {@link #remember} has found that it cannot change on this connection. */
+  /**
+   * Returns the identity that {@link #remember} cached for the connection, or {@code null}.
+   */
   @Nullable String remembered(Connection connection) {
     return direct.get(PostgresDriver.physical(connection));
   }
 
-  /** The server of this identity has answered on a connection, from a process of this id. */
+  /**
+   * Caches the identity for a direct connection, whose server cannot change. A connection is direct if the backend's process ID is the one that the driver received when it connected.
+   */
   void remember(Connection connection, int processId, String identity) {
     if (processId == PostgresDriver.processId(connection)) {
       direct.put(PostgresDriver.physical(connection), identity);
@@ -53,10 +61,12 @@ final class ServerIdentity {
   }
 
   static Instant start(ResultSet row, int column) throws SQLException {
-    return ZERO.plus(ByteBuffer.wrap(row.getBytes(column)).getLong(), ChronoUnit.MICROS);
+    return POSTGRES_EPOCH.plus(ByteBuffer.wrap(row.getBytes(column)).getLong(), ChronoUnit.MICROS);
   }
 
-  /** The identity of the primary that has answered {@link #START} on this connection. */
+  /**
+   * Returns the identity of the primary that returned {@code start} for {@link #START}.
+   */
   String of(Connection connection, Instant start) throws SQLException {
     Known last = known;
     if (!last.start.equals(start)) {
@@ -66,7 +76,9 @@ final class ServerIdentity {
     return last.identity;
   }
 
-  /** Empty where a hosted server refuses these functions: then each restart counts as a change. */
+  /**
+   * Queries the identity. Returns empty if the server has changed, or denies access to these functions as managed services may. The start time then serves as the identity, so that every restart counts as a replacement.
+   */
   private static Optional<String> read(Connection connection, Instant start) throws SQLException {
     Savepoint before = connection.getAutoCommit() ? null : connection.setSavepoint();
     try (Statement statement = connection.createStatement();
@@ -75,7 +87,7 @@ final class ServerIdentity {
           ? Optional.of(row.getString(2))
           : Optional.empty();
     } catch (SQLException refused) {
-      if (Statements.isNoAnswer(refused)) {
+      if (Statements.isOutcomeUnknown(refused)) {
         throw refused;
       }
       if (before != null) {

@@ -13,9 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an application has changed in a session, and how to undo it. In PostgreSQL that happens
- * before the transaction ends: afterwards a transaction pooler has given the session to another
- * client.
+ * Tracks the application's changes to a database session, and reverts them before the connection is reused. On PostgreSQL this happens before the transaction ends, because a transaction pooler may give the session to another client immediately afterwards.
  */
 final class SessionState {
   private static final Set<Trait> LASTING =
@@ -40,12 +38,16 @@ final class SessionState {
   private final boolean isPostgresTransaction;
   private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
 
-  /** The values that settings had before. */
+  /**
+   * The original values of the settings that the application has changed.
+   */
   private final Map<String, String> settings = new HashMap<>();
 
   private final Set<String> localSettings = new HashSet<>();
 
-  /** By the name of the JDBC method. */
+  /**
+   * The actions that revert JDBC setters, by method name.
+   */
   private final Map<String, Undo> setters = new HashMap<>();
 
   SessionState(Connection connection, boolean isPostgresTransaction) {
@@ -57,19 +59,25 @@ final class SessionState {
     return traits.contains(trait);
   }
 
-  /** Whether names may lead to other tables, or rights differ, than for the pool's other users. */
+  /**
+   * Returns whether the search path or role may have changed, so that the log's statements could resolve to other tables or run with other privileges on this connection.
+   */
   boolean mayResolveOtherwise() {
     return has(Trait.CHANGES_SESSION)
         || Stream.of("search_path", "role", "")
             .anyMatch(name -> settings.containsKey(name) || localSettings.contains(name));
   }
 
-  /** The connection must not be used again. */
-  void spoil() {
+  /**
+   * Marks the session as impossible to restore, so that its connection is discarded.
+   */
+  void markNotReusable() {
     traits.add(Trait.CHANGES_SESSION);
   }
 
-  /** Before a statement runs. */
+  /**
+   * Records the session changes of a statement that is about to run.
+   */
   void note(SqlText text) throws SQLException {
     traits.addAll(text.traits());
     for (String name : text.settings()) {
@@ -80,14 +88,15 @@ final class SessionState {
 
   private void save(String name) throws SQLException {
     if (!isPostgresTransaction || localSettings.contains(name) || localSettings.contains("")) {
-      spoil(); // A local value hides that of the session.
+      // The session's original value cannot be read, for example because SET LOCAL hides it.
+      markNotReusable();
     } else if (!settings.containsKey(name)) {
       settings.put(name, current(name));
     }
   }
 
   /**
-   * SHOW takes no snapshot, but fails for a setting of the application's that does not exist yet.
+   * Reads a setting. SHOW is preferred because it takes no snapshot, but it fails for a custom setting that is not defined yet.
    */
   private String current(String name) throws SQLException {
     return name.contains(".")
@@ -95,7 +104,9 @@ final class SessionState {
         : Statements.value(connection, "show " + name);
   }
 
-  /** Before a method of the connection runs. */
+  /**
+   * Saves the value that a call of the named {@code Connection} method is about to overwrite.
+   */
   void noteCall(String method) throws SQLException {
     if (setters.containsKey(method)) {
       return;
@@ -106,18 +117,18 @@ final class SessionState {
         if (isPostgresTransaction) {
           save("search_path");
         } else {
-          keep(method, connection.getSchema(), connection::setSchema);
+          saveOriginal(method, connection.getSchema(), connection::setSchema);
         }
       }
-      case "setCatalog" -> keep(method, connection.getCatalog(), connection::setCatalog);
-      case "setReadOnly" -> keep(method, connection.isReadOnly(), connection::setReadOnly);
+      case "setCatalog" -> saveOriginal(method, connection.getCatalog(), connection::setCatalog);
+      case "setReadOnly" -> saveOriginal(method, connection.isReadOnly(), connection::setReadOnly);
       case "setHoldability" ->
-          keep(method, connection.getHoldability(), connection::setHoldability);
-      case "setTypeMap" -> keep(method, connection.getTypeMap(), connection::setTypeMap);
+          saveOriginal(method, connection.getHoldability(), connection::setHoldability);
+      case "setTypeMap" -> saveOriginal(method, connection.getTypeMap(), connection::setTypeMap);
       case "setTransactionIsolation" ->
-          keep(method, connection.getTransactionIsolation(), connection::setTransactionIsolation);
+          saveOriginal(method, connection.getTransactionIsolation(), connection::setTransactionIsolation);
       case "setNetworkTimeout" ->
-          keep(
+          saveOriginal(
               method,
               connection.getNetworkTimeout(),
               millis -> connection.setNetworkTimeout(Runnable::run, millis));
@@ -129,21 +140,24 @@ final class SessionState {
     void set(T value) throws SQLException;
   }
 
-  private <T> void keep(String method, @Nullable T before, Setter<T> setter) {
+  private <T> void saveOriginal(String method, @Nullable T before, Setter<T> setter) {
     if (before == null) {
-      spoil();
+      markNotReusable();
     } else {
       setters.put(method, () -> setter.set(before));
     }
   }
 
-  /** The last statements before COMMIT or PREPARE; none for an application that changed nothing. */
+  /**
+   * Reverts session changes before COMMIT or PREPARE. Sends nothing if there are none.
+   */
   void beforeCommit() throws SQLException {
     if (!isPostgresTransaction || (settings.isEmpty() && Collections.disjoint(traits, LASTING))) {
       return;
     }
     Statements.execute(
-        connection, "set constraints all immediate"); // Triggers see the session as it is.
+        // Run deferred triggers first, while the application's settings still apply.
+        connection, "set constraints all immediate");
     String role = settings.remove("role");
     if (role != null) {
       set("role", role, false);
@@ -151,7 +165,8 @@ final class SessionState {
     for (var before : settings.entrySet()) {
       String now = current(before.getKey());
       set(before.getKey(), before.getValue(), false);
-      set(before.getKey(), now, true); // Some matter for the commit itself.
+      // Keep the value for this transaction, since it may affect the commit.
+      set(before.getKey(), now, true);
     }
     executeIf(Trait.SESSION_LOCK, HOLD_UNTIL_COMMIT);
     dropWhatOutlivesRollback();
@@ -161,11 +176,14 @@ final class SessionState {
     executeIf(Trait.CHANGES_SESSION, "reset session authorization; reset role; reset all");
   }
 
-  /** The last statements before ROLLBACK, which undoes settings by itself. */
+  /**
+   * Reverts the session changes that ROLLBACK does not: advisory locks and prepared statements.
+   */
   void beforeRollback() throws SQLException {
     if (isPostgresTransaction && (has(Trait.SESSION_LOCK) || has(Trait.PREPARES))) {
       Statements.execute(
-          connection, "rollback and chain"); // Ends a failed state, and keeps the session.
+          // Leaves an aborted transaction without releasing the session to a pooler.
+          connection, "rollback and chain");
       dropWhatOutlivesRollback();
     }
   }
@@ -193,7 +211,9 @@ final class SessionState {
         Statements.value(connection, "select set_config(?, ?, " + isLocal + ")", name, value);
   }
 
-  /** After the transaction; returns whether the connection is as it was found. */
+  /**
+   * Reverts JDBC setters after the transaction, and returns whether the connection can be reused.
+   */
   boolean restore() throws SQLException {
     if (isPostgresTransaction
         ? has(Trait.CHANGES_SESSION)

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The parts of a coordinator that depend on its epoch, which changes when a replica rejoins. */
 final class Sessions {
   /** The parts for one epoch. */
-  record Session(TransactionRuntime runtime, TxNames names, Ending completion) {}
+  record Session(TransactionRuntime runtime, TxNames names, TransactionCompletion completion) {}
 
   private final RuntimeHandle handle;
   private final TransactionLog log;
@@ -29,7 +29,7 @@ final class Sessions {
   }
 
   static TransactionProtocol<?> protocol(Branches branches) {
-    return Commitment.protocol(Ending.PROTOCOL, Registration.LAZY, branches);
+    return Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, branches);
   }
 
   /**
@@ -48,7 +48,7 @@ final class Sessions {
       TransactionRuntime runtime = handle.get();
       Session session = latest;
       if (session == null || !session.runtime().equals(runtime)) {
-        leaveAnswered();
+        handOverEarlyCommits();
         session = open(runtime);
         latest = session;
       }
@@ -70,14 +70,16 @@ final class Sessions {
     return new Session(
         runtime,
         new TxNames(config.name(), runtime.epoch(), log.unwrapped().identity(), branches.hasXa()),
-        new Ending(runtime, log, branches, config, last));
+        new TransactionCompletion(runtime, log, branches, config, last));
   }
 
-  /** See {@link Ending#leaveAnswered}. */
-  void leaveAnswered() {
+  /**
+   * See {@link TransactionCompletion#handOverEarlyCommits}.
+   */
+  void handOverEarlyCommits() {
     Session session = latest;
     if (session != null) {
-      session.completion().leaveAnswered();
+      session.completion().handOverEarlyCommits();
     }
   }
 }

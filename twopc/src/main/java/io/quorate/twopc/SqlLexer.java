@@ -19,7 +19,9 @@ final class SqlLexer {
     this.dialect = dialect;
   }
 
-  /** The tokens of each statement that has some. */
+  /**
+   * Returns the tokens of each non-empty statement.
+   */
   static List<List<String>> statements(String sql, SqlDialect dialect) {
     SqlLexer lexer = new SqlLexer(sql, dialect);
     List<List<String>> statements = new ArrayList<>(1);
@@ -27,7 +29,8 @@ final class SqlLexer {
     boolean isInBody = false;
     String before = "";
     for (String token = lexer.next(); token != null; before = token, token = lexer.next()) {
-      // The body of a function in standard SQL has semicolons, and END does not commit there.
+      // In a BEGIN ATOMIC function body, semicolons do not end the statement and END does not
+      // commit.
       if (token.equals("atomic") && before.equals("begin") && tokens.getFirst().equals("create")) {
         isInBody = true;
       } else if (token.equals("end") && (before.equals(";") || before.equals("atomic"))) {
@@ -124,7 +127,7 @@ final class SqlLexer {
       return false;
     }
     if (dialect == SqlDialect.MYSQL && sql.startsWith("/*!", at)) {
-      at += 3; // The server runs what follows its version number.
+      at += 3; // MySQL executes the content of this comment, so skip only the version number.
       while (at < sql.length() && Character.isDigit(sql.charAt(at))) {
         at++;
       }

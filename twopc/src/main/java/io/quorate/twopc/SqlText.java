@@ -9,13 +9,21 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What the text of an application's statement shows about its transaction and its session. */
+/**
+ * A lexical analysis of the application's SQL: whether it would end the transaction, and how it affects the session. Effects inside stored functions are not visible to it.
+ */
 final class SqlText {
-  /** Something that a statement does. */
+  /**
+   * An effect of a statement.
+   */
   enum Trait {
-    /** Inserts, updates or deletes, by its own words. */
+    /**
+     * Contains an explicit data modification, such as an insert, update or delete.
+     */
     WRITES,
-    /** Asks for a lock. */
+    /**
+     * Requests an explicit lock.
+     */
     LOCKS,
     /** Begins with a rollback to a savepoint. */
     RECOVERS,
@@ -40,7 +48,9 @@ final class SqlText {
   private static final Set<String> MYSQL_COMMITS =
       words("start lock unlock flush optimize repair check xa");
 
-  /** Nearly every other command of H2 commits, and so does nearly every other setting. */
+  /**
+   * The H2 commands and, below, the settings that do not commit implicitly. Nearly all others do.
+   */
   private static final Set<String> H2_COMMANDS =
       words(
           "select insert update delete merge replace with values table call explain show help"
@@ -66,7 +76,9 @@ final class SqlText {
   private final List<String> localSettings = new ArrayList<>();
   private @Nullable String ending;
 
-  /** Reads a text, unless it was read a short while ago. */
+  /**
+   * Analyzes the SQL, or returns a cached analysis.
+   */
   static SqlText of(String sql, SqlDialect dialect) {
     if (sql.length() > RECENT_LENGTH_MAX) {
       return new SqlText(sql, dialect);
@@ -106,7 +118,9 @@ final class SqlText {
     return index >= 0 && index < tokens.size() ? tokens.get(index) : "";
   }
 
-  /** The command that would end the transaction; {@code null} if there is none. */
+  /**
+   * Returns the command that would end the transaction, or {@code null} if there is none.
+   */
   @Nullable String ending() {
     return ending;
   }
@@ -115,12 +129,16 @@ final class SqlText {
     return traits;
   }
 
-  /** The names of PostgreSQL's settings that it changes for the session; they need no quoting. */
+  /**
+   * Returns the PostgreSQL settings that are changed for the session. The names need no quoting.
+   */
   List<String> settings() {
     return settings;
   }
 
-  /** Those that it changes for the transaction. */
+  /**
+   * Returns the PostgreSQL settings that are changed for the transaction only.
+   */
   List<String> localSettings() {
     return localSettings;
   }
@@ -198,7 +216,9 @@ final class SqlText {
     }
   }
 
-  /** A role counts also if it is local: it would own the prepared transaction. */
+  /**
+   * Records a changed setting. Even a transaction-local role must be reverted, because that role would own the prepared transaction.
+   */
   private void set(String name, boolean isLocal) {
     if (isLocal && !name.equals("role")) {
       localSettings.add(name);

@@ -8,7 +8,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 
-/** The coordinator's own statements on a connection. */
+/**
+ * Runs the coordinator's own SQL statements and classifies their errors.
+ */
 final class Statements {
   private Statements() {}
 
@@ -18,7 +20,9 @@ final class Statements {
     }
   }
 
-  /** The first value of a query; empty where it is NULL or there is none. */
+  /**
+   * Returns the first column of the first row, or an empty string for NULL or no rows.
+   */
   static String value(Connection connection, String sql, String... parameters) throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(sql)) {
       for (int i = 0; i < parameters.length; i++) {
@@ -30,8 +34,10 @@ final class Statements {
     }
   }
 
-  /** Whether a failure may stand for a lost server: poolers report that as XX000 or 08P01. */
-  static boolean isNoAnswer(SQLException failed) {
+  /**
+   * Returns whether an error may mean that the server's response was lost, so that the statement may have taken effect. Connection poolers report a lost server as XX000 or 08P01.
+   */
+  static boolean isOutcomeUnknown(SQLException failed) {
     String state = failed.getSQLState();
     return state == null
         || state.matches("(08|57P|58|XX|40003|HYT|70100).*")

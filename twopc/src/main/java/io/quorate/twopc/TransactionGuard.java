@@ -7,9 +7,9 @@ import java.sql.SQLRecoverableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a database's transaction the one that the coordinator began. Refuses statements that would
- * end it, and notices what no text shows: calls on the driver's own connection, and functions of
- * H2. MySQL, MariaDB and Oracle refuse those themselves in an XA branch.
+ * Prevents the application from ending a branch's database transaction behind the coordinator's back, which would break atomicity.
+ * 
+ * <p>SQL that would commit or roll back is rejected. Calls on the unwrapped driver connection and H2 functions can end the transaction without such SQL, so they are detected afterwards by querying the database. MySQL, MariaDB and Oracle reject them in an XA branch anyway.
  */
 final class TransactionGuard {
   private static final String BEGAN = "select extract(epoch from now())";
@@ -26,21 +26,23 @@ final class TransactionGuard {
   /** A driver may reconnect by itself, and the new session is outside the transaction. */
   private boolean isConnectionLost;
 
-  /** Why it cannot commit, unless the application rolls back to a savepoint. */
+  /**
+   * The error that prevents a commit, until the application rolls back to a savepoint.
+   */
   private @Nullable SQLException failure;
 
   /**
-   * PostgreSQL: the start and the number of the transaction when the driver's objects were exposed.
+   * PostgreSQL: the transaction's start time and ID when the application first unwrapped a proxy.
    */
   private String began = "";
 
-  private String number = "";
+  private String xid = "";
 
   /** H2: whether the transaction had changes after the last statement. */
   private boolean hadChanges;
 
   /** H2: whether the savepoint from before the first statement should exist. */
-  private boolean isMarked;
+  private boolean hasInitialSavepoint;
 
   TransactionGuard(Connection connection, SqlDialect dialect) {
     this.connection = connection;
@@ -56,7 +58,9 @@ final class TransactionGuard {
     return hasBegun;
   }
 
-  /** Whether {@link #wasEnded} asks the database. */
+  /**
+   * Returns whether {@link #wasEnded} may have to query the database.
+   */
   boolean needsCheck() {
     return isExposed || dialect == SqlDialect.H2;
   }
@@ -65,7 +69,9 @@ final class TransactionGuard {
     return failure;
   }
 
-  /** Refuses a text that would end the transaction. That counts as a failed statement. */
+  /**
+   * Rejects SQL that would end the transaction. The rejection counts as a failed statement.
+   */
   void admit(SqlText text) throws SQLException {
     if (text.ending() != null) {
       SQLException refused = refusal(text.ending() + ", which ends the transaction");
@@ -75,8 +81,8 @@ final class TransactionGuard {
   }
 
   /**
-   * Before the application sends something: fails as PostgreSQL does without the driver's
-   * savepoints.
+   * Checks that the application may run a statement. After an error that aborts the transaction, only a rollback to a savepoint is allowed, as in PostgreSQL without the driver's autosave.
+   * @param recovers whether the statement begins with a rollback to a savepoint
    */
   void before(boolean recovers) throws SQLException {
     if (isExposed && dialect == SqlDialect.H2) {
@@ -90,7 +96,7 @@ final class TransactionGuard {
     }
     if (!hasBegun && dialect == SqlDialect.H2) {
       Statements.execute(connection, "savepoint quorate_branch");
-      isMarked = true;
+      hasInitialSavepoint = true;
     }
     hasBegun = true;
   }
@@ -99,7 +105,9 @@ final class TransactionGuard {
     return "current transaction is aborted by an earlier error: " + failure.getMessage();
   }
 
-  /** After it has succeeded. */
+  /**
+   * Records a successful statement. On H2, it also detects that the transaction has ended, from the disappearance of its uncommitted changes.
+   */
   void after(boolean rolledBackPart) throws SQLException {
     if (rolledBackPart) {
       failure = null;
@@ -112,8 +120,7 @@ final class TransactionGuard {
   }
 
   /**
-   * Other databases than PostgreSQL undo only the statement, except with SQLSTATE class 40.
-   * Connector/J also gives that class to a lock timeout, which leaves the transaction intact.
+   * Records an error if it aborts the transaction. On PostgreSQL every server error does. Other databases roll back only the statement, except after a lost connection or SQLSTATE class 40. Connector/J also uses that class for a lock timeout, which leaves the transaction intact.
    */
   void failed(SQLException thrown) {
     isConnectionLost |=
@@ -130,11 +137,13 @@ final class TransactionGuard {
     if (aborts && failure == null) {
       failure = thrown;
       hadChanges = false;
-      isMarked = false;
+      hasInitialSavepoint = false;
     }
   }
 
-  /** An error that the driver finds by itself, such as a missing parameter, aborts nothing. */
+  /**
+   * Distinguishes server errors from client-side ones, such as a missing parameter.
+   */
   private static boolean isFromServer(SQLException thrown) {
     for (Throwable each : thrown) {
       if (hasServerMessage(each)) {
@@ -152,7 +161,9 @@ final class TransactionGuard {
     }
   }
 
-  /** The application gets an object of the driver, on which nothing can be refused. */
+  /**
+   * Records the transaction's identity before the application obtains an unwrapped driver object, whose calls cannot be intercepted.
+   */
   void expose() throws SQLException {
     if (isExposed || failure != null) {
       return;
@@ -160,20 +171,19 @@ final class TransactionGuard {
     before(false);
     if (dialect == SqlDialect.POSTGRESQL) {
       began = Statements.value(connection, BEGAN);
-      number = Statements.value(connection, "select pg_current_xact_id_if_assigned()");
+      xid = Statements.value(connection, "select pg_current_xact_id_if_assigned()");
     }
     isExposed = true;
   }
 
   /**
-   * Whether a part of the work may have been committed or rolled back by the application.
-   *
-   * @param rollsBack whether the transaction is given up, so that the check may destroy its work
+   * Returns whether the application may have committed or rolled back part of the work itself.
+   * @param rollsBack whether a rollback follows, so that the check may discard the work
    */
   boolean wasEnded(boolean rollsBack) throws SQLException {
     if (dialect == SqlDialect.H2 && hasBegun) {
       after(false);
-      isEnded |= connection.getAutoCommit() || (rollsBack && isMarked && !rollsBackToMark());
+      isEnded |= connection.getAutoCommit() || (rollsBack && hasInitialSavepoint && !tryRollbackToInitialSavepoint());
     } else if (dialect == SqlDialect.POSTGRESQL && isExposed && !isEnded) {
       try {
         isEnded = !Statements.value(connection, BEGAN).equals(began);
@@ -183,14 +193,14 @@ final class TransactionGuard {
         }
         Statements.execute(connection, "rollback and chain");
         isEnded =
-            Statements.value(connection, "select pg_xact_status(nullif(?, '')::xid8)", number)
+            Statements.value(connection, "select pg_xact_status(nullif(?, '')::xid8)", xid)
                 .equals("committed");
       }
     }
     return isEnded;
   }
 
-  private boolean rollsBackToMark() {
+  private boolean tryRollbackToInitialSavepoint() {
     try {
       Statements.execute(connection, "rollback to savepoint quorate_branch");
       return true;

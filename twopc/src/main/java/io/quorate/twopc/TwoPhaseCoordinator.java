@@ -73,7 +73,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
       try {
         Sessions.Session unused = sessions.current(); // Rejects a reused epoch now.
       } catch (LogUnavailableException noIdentity) {
-        runtime.close(); // It would keep renewing its lease.
+        runtime.close(); // Otherwise the runtime would keep renewing its lease.
         throw noIdentity;
       }
     }
@@ -110,7 +110,9 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     return coordinator;
   }
 
-  /** With a clock that a test can move, and without a timer: the test calls {@link #look}. */
+  /**
+   * Opens a coordinator without background loops. The caller runs {@link #runMaintenance} instead.
+   */
   static TwoPhaseCoordinator open(
       TransactionLog log, TwoPhaseConfig config, Ticker ticker, Participant... participants)
       throws EpochHeldException {
@@ -122,7 +124,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
                 .formatted(participant, log.getClass().getSimpleName()));
       }
     }
-    RuntimeConfig observed = config.runtime().observedBy(event -> follow(branches, event));
+    RuntimeConfig observed = config.runtime().observedBy(event -> onEvent(branches, event));
     var runtime = TransactionRuntime.open(log, List.of(Sessions.protocol(branches)), observed);
     return new TwoPhaseCoordinator(log, new RuntimeHandle.Fixed(runtime), config, branches, ticker);
   }
@@ -160,19 +162,21 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
       JoinableLog log, TwoPhaseConfig config, Ticker ticker, Participant... participants) {
     Branches branches = new Branches(List.of(participants), config.callTimeout());
     // A transaction has to stay with the replica that has its connections.
-    RuntimeConfig pinned =
+    RuntimeConfig withoutEviction =
         config
             .runtime()
-            .observedBy(event -> follow(branches, event))
+            .observedBy(event -> onEvent(branches, event))
             .withPutAsideAfter(RuntimeConfig.DURATION_MAX);
     var runtime =
         RuntimeHandle.share(
-            log, List.of(Sessions.protocol(branches)), pinned, branches.live()::containsKey);
+            log, List.of(Sessions.protocol(branches)), withoutEviction, branches.live()::containsKey);
     return new TwoPhaseCoordinator(log, runtime, config, branches, ticker);
   }
 
-  /** Keeps up with a transaction whose caller may have stopped waiting. */
-  private static void follow(Branches branches, TxEvent event) {
+  /**
+   * Applies a protocol event to the in-flight transaction, whose caller may no longer be waiting.
+   */
+  private static void onEvent(Branches branches, TxEvent event) {
     if (event instanceof TxEvent.Decided decided) {
       TwoPhaseTransaction tx = branches.live().get(event.tx());
       if (tx != null) {
@@ -226,7 +230,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
         }
         throw failed;
       }
-      return Ending.with(value, tx.commit());
+      return TransactionCompletion.with(value, tx.commit());
     }
   }
 
@@ -270,11 +274,11 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
    * decision because it wrote to at most one database.
    */
   public Optional<Outcome<TxId>> outcome(TxId tx) {
-    Optional<Outcome<TxId>> here =
+    Optional<Outcome<TxId>> local =
         Optional.ofNullable(branches.live().get(tx))
-            .filter(TwoPhaseTransaction::isUnattended)
+            .filter(TwoPhaseTransaction::hasCallerStoppedWaiting)
             .map(TwoPhaseTransaction::pending);
-    return runtime.outcome(tx).map(outcome -> Ending.with(tx, outcome)).or(() -> here);
+    return runtime.outcome(tx).map(outcome -> TransactionCompletion.with(tx, outcome)).or(() -> local);
   }
 
   /** Queries all participants for their prepared transactions, without modifying any of them. */
@@ -321,14 +325,16 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   }
 
   /** Runs one iteration of both loops on the calling thread. */
-  void look() {
+  void runMaintenance() {
     if (!closed) {
       sweep.expire();
     }
     recover();
   }
 
-  /** Recovers in-doubt transactions once. One run at a time. */
+  /**
+   * Runs one round of in-doubt recovery, unless another round is in progress.
+   */
   private void recover() {
     if (!sweeping.tryLock()) {
       return;
@@ -338,7 +344,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
         return;
       }
 
-      sweep.remind();
+      sweep.resolveUndecided();
       if (ticker.nanos() - sweepAtNanos >= 0) {
         sweepAtNanos = ticker.nanos() + config.sweepEvery().toNanos();
         sweep.sweep();
@@ -349,15 +355,14 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   }
 
   /**
-   * Waits for a run that is under way: after this the coordinator does not use the databases any
-   * more.
+   * Waits until the deadline for a running recovery round to stop using the databases.
    */
-  private void awaitLook(long deadlineNanos) {
+  private void awaitRecovery(long deadlineNanos) {
     try {
       if (sweeping.tryLock(deadlineNanos - Ticker.system().nanos(), TimeUnit.NANOSECONDS)) {
         sweeping.unlock();
       }
-    } catch (InterruptedException hurry) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
@@ -376,13 +381,13 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
         Ticker.system().nanos()
             + Math.min(config.callTimeout().toNanos(), SWEEP_WAIT_MAX.toNanos());
     runtime.close();
-    awaitLook(deadline);
+    awaitRecovery(deadline);
     boolean unused =
         BoundedWait.run(
             "quorate-twopc-close",
             DISCONNECT_MAX,
             () -> {
-              sessions.leaveAnswered();
+              sessions.handOverEarlyCommits();
               branches.participants().forEach(participant -> participant.store().close());
             });
   }

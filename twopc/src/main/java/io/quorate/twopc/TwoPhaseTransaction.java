@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TwoPhaseTransaction implements AutoCloseable {
 
-  /** Its progress; changed by compare-and-set, because time may run out while it is committed. */
+  /**
+   * The lifecycle stage. It changes by compare-and-set, because a timeout can race with a commit.
+   */
   enum Stage {
     ACTIVE,
     ENDING,
@@ -37,38 +39,54 @@ public final class TwoPhaseTransaction implements AutoCloseable {
 
   private static final EnlistedBranch[] NONE = {};
 
-  private final Ending completion;
+  private final TransactionCompletion completion;
   private final TxId id;
   private final long deadlineNanos;
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.ACTIVE);
 
-  /** Replaced, never changed: time may run out on another thread. */
+  /**
+   * The branches that still take part in the commit. Copy-on-write, for the expiry thread.
+   */
   private volatile EnlistedBranch[] parts = NONE;
 
-  /** All that it ever had, also those that have only read. */
+  /**
+   * All branches that were enlisted, including read-only ones.
+   */
   private volatile EnlistedBranch[] all = NONE;
 
-  /** As far as that is durably decided. */
+  /**
+   * The commit or rollback decision, once it is final.
+   */
   private volatile Outcome.Direction direction = Outcome.Direction.UNDECIDED;
 
-  /** Whether the protocol has it and may still roll it back. */
+  /**
+   * Whether the protocol has been started, so that a cancel request can be sent to it.
+   */
   private volatile boolean cancellable;
 
-  /** Whether its databases are being asked what it has done; nothing is prepared meanwhile. */
+  /**
+   * Whether the pre-commit checks are running. No branch is prepared before they end.
+   */
   private final AtomicBoolean checking = new AtomicBoolean();
 
-  /** Whether its caller has stopped waiting. */
-  private volatile boolean unattended;
+  /**
+   * Whether the caller has stopped waiting and received {@code Pending}.
+   */
+  private volatile boolean callerStoppedWaiting;
 
   private @Nullable String refusal;
 
-  /** Whether its caller may get {@code Done} before its branches have committed. */
+  /**
+   * Whether the caller may receive {@code Done} before the branches have committed.
+   */
   private volatile boolean answeredEarly;
 
-  /** Reads back the result of a commit that decides; returns whether it is known. */
-  private volatile @Nullable BooleanSupplier doubt;
+  /**
+   * Looks up the outcome of an in-doubt last resource commit, and returns true once it is known.
+   */
+  private volatile @Nullable BooleanSupplier outcomeLookup;
 
-  TwoPhaseTransaction(Ending completion, TxId id, long deadlineNanos) {
+  TwoPhaseTransaction(TransactionCompletion completion, TxId id, long deadlineNanos) {
     this.completion = completion;
     this.id = id;
     this.deadlineNanos = deadlineNanos;
@@ -127,8 +145,8 @@ public final class TwoPhaseTransaction implements AutoCloseable {
             xid,
             Branches.ENLISTED,
             resource,
-            completion.homeOf(resource),
-            /* pinned= */ null));
+            completion.ownerOf(resource),
+            /* enlisted= */ null));
   }
 
   /**
@@ -168,7 +186,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     parts = more;
     all = more;
     if (stage.get() == Stage.EXPIRED) {
-      // The thread that closed the connections at the timeout may not have seen this one.
+      // The expiry thread may have closed the connections before this branch was added.
       branch.abandon();
     }
   }
@@ -261,7 +279,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     return parts;
   }
 
-  /** Keeps only the branches that are still to end. */
+  /**
+   * Restricts the rest of the commit to the given branches.
+   */
   void keep(EnlistedBranch[] left) {
     parts = left;
   }
@@ -270,7 +290,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     return all;
   }
 
-  /** Ends the branches that have only read; their locks have guarded the others until now. */
+  /**
+   * Ends the read-only branches. This comes last, because their locks may protect the writes of the other branches.
+   */
   void releaseReaders(boolean commit) {
     for (EnlistedBranch part : all) {
       part.branch().release(commit);
@@ -287,7 +309,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     return false;
   }
 
-  Ending completion() {
+  TransactionCompletion completion() {
     return completion;
   }
 
@@ -299,7 +321,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     checking.set(true);
   }
 
-  /** True for one of two: the thread that goes on to commit, or the one that gives up on it. */
+  /**
+   * Ends the pre-commit checks, and returns true for the first caller only. The committing thread and the expiry thread race here, so that expiry never closes a connection that is being prepared.
+   */
   boolean endChecks() {
     return checking.getAndSet(false);
   }
@@ -308,11 +332,13 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     cancellable = true;
   }
 
-  boolean isUnattended() {
-    return unattended;
+  boolean hasCallerStoppedWaiting() {
+    return callerStoppedWaiting;
   }
 
-  /** What is known in memory while it is being ended. */
+  /**
+   * Returns a {@code Pending} outcome that describes the progress of the commit.
+   */
   Outcome<TxId> pending() {
     return new Outcome.Pending<>(
         id,
@@ -320,15 +346,19 @@ public final class TwoPhaseTransaction implements AutoCloseable {
         Arrays.stream(parts).filter(part -> !part.isFinished()).map(EnlistedBranch::name).toList());
   }
 
-  /** Its caller stops waiting, and is told this. */
+  /**
+   * Records that the caller has stopped waiting, and returns the outcome to report to it.
+   */
   Outcome<TxId> leavePending() {
-    unattended = true;
+    callerStoppedWaiting = true;
     return pending();
   }
 
-  /** Its caller was told that the outcome is not known; {@code ask} reads it back. */
-  void leaveInDoubt(BooleanSupplier ask) {
-    doubt = ask;
+  /**
+   * Registers the lookup with which recovery resolves an in-doubt last resource commit.
+   */
+  void leaveInDoubt(BooleanSupplier lookup) {
+    outcomeLookup = lookup;
   }
 
   void answeredEarly() {
@@ -340,19 +370,23 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   }
 
   boolean isUndecided() {
-    return doubt != null || (unattended && cancellable && direction == Outcome.Direction.UNDECIDED);
+    return outcomeLookup != null || (callerStoppedWaiting && cancellable && direction == Outcome.Direction.UNDECIDED);
   }
 
-  /** Whether it depends on a commit whose result is being read back; tries once more. */
-  boolean settles() {
-    BooleanSupplier ask = doubt;
-    if (ask != null && ask.getAsBoolean()) {
-      doubt = null;
+  /**
+   * Repeats the lookup of an in-doubt last resource commit. Returns false if there is none.
+   */
+  boolean retryOutcomeLookup() {
+    BooleanSupplier lookup = outcomeLookup;
+    if (lookup != null && lookup.getAsBoolean()) {
+      outcomeLookup = null;
     }
-    return ask != null;
+    return lookup != null;
   }
 
-  /** A branch's answer to a call; {@code null} where there is none of that name here. */
+  /**
+   * Performs a protocol call on a branch, or returns {@code null} if there is no such branch. A commit waits for the branches that precede it in {@link EnlistedConnection#commitOrder}.
+   */
   @Nullable Verdict perform(BranchRef ref) {
     EnlistedBranch part = part(ref.branch());
     if (part == null) {

@@ -9,14 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /**
- * Names the transactions of one coordinator, {@code NAME.EPOCH.NUMBER}, the last two to the base of
- * 36: the name of a branch found in a database tells which coordinator it belongs to, and whether
- * the epoch that began it can still decide. No name is used twice, so none needs to be checked
- * before it is used.
- *
- * <p>XA lists the branches of a whole server, where other installations may use the same
- * coordinator name. With XA participants, a name therefore ends with {@code .LOG}, a digest of the
- * log's identity.
+ * Generates transaction IDs of the form {@code NAME.EPOCH.NUMBER}, with the last two parts in base 36. From the ID of a prepared branch, recovery can thus determine which coordinator owns it and whether its epoch is fenced. IDs never repeat, so they need no uniqueness check.
+ * 
+ * <p>XA lists the branches of a whole server, where other installations may use the same coordinator name. With XA participants, an ID therefore ends with {@code .LOG}, a digest of the log's identity.
  */
 final class TxNames {
   private static final int RADIX = 36;
@@ -30,7 +25,7 @@ final class TxNames {
 
   TxNames(String coordinator, Epoch epoch, String logIdentity, boolean hasXa) {
     this.hasXa = hasXa;
-    // 50 bits are ten digits, for which the longest name has room in XA's 64 bytes.
+    // 50 bits take ten base-36 digits, which keeps the longest ID within XA's 64 bytes.
     long digest =
         UUID.nameUUIDFromBytes(logIdentity.getBytes(UTF_8)).getLeastSignificantBits()
             & ((1L << 50) - 1);
@@ -51,7 +46,9 @@ final class TxNames {
     return new TxId(prefix + Long.toString(last.incrementAndGet(), RADIX) + (hasXa ? suffix : ""));
   }
 
-  /** Whether a coordinator of this log began it. Without a digest, its name alone decides. */
+  /**
+   * Returns whether a coordinator of this log began the transaction. An ID without a digest is matched by the coordinator name alone.
+   */
   boolean isOurs(TxId tx) {
     String[] parts = tx.value().split("\\.", 4);
     return tx.value().startsWith(ours)
@@ -59,7 +56,9 @@ final class TxNames {
         && (parts.length < 4 || suffix.equals('.' + parts[3]));
   }
 
-  /** The epoch in which the transaction began; -1 where the name tells none. */
+  /**
+   * Returns the epoch in which the transaction began, or -1 if the ID contains none.
+   */
   long epoch(TxId tx) {
     int from = ours.length();
     int to = tx.value().indexOf('.', from);

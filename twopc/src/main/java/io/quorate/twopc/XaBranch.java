@@ -11,27 +11,38 @@ import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A branch of an XA resource. Uses the resource that did the work: some databases let no other
- * connection end a branch while its own is open, and some roll it back when that is closed.
+ * A branch of an XA resource. It ends the branch on the original connection whenever possible: some databases let no other connection do so while the original is open, and some roll the branch back when the original is closed.
  */
 final class XaBranch implements Branch {
-  private static final Verdict HELD = new Verdict.Ok(new byte[] {1});
+  private static final Verdict VOTE_YES = new Verdict.Ok(new byte[] {1});
 
-  /** The owner of the connection; can also end the branch by other connections. */
-  interface Home {
-    /** The branch has ended: the connection is free. */
+  /**
+   * Manages the branch's connection, and can reach the database through other connections.
+   */
+  interface ConnectionOwner {
+    /**
+     * Releases the connection for reuse after the branch has ended on it.
+     */
     void free();
 
-    /** The branch has ended elsewhere, or never will: the connection cannot be reused. */
+    /**
+     * Discards the connection, because the branch did not end cleanly on it.
+     */
     void drop();
 
-    /** Another coordinator will end the branch, which may be prepared. */
+    /**
+     * Gives up the connection without ending the branch, which may be prepared.
+     */
     void leave();
 
-    /** Whether other connections list the branch as prepared. */
+    /**
+     * Checks on another connection whether the branch is prepared.
+     */
     boolean holds(BranchId id) throws SQLException;
 
-    /** Ends a prepared branch by other connections. */
+    /**
+     * Commits or rolls back a prepared branch, using another connection if necessary.
+     */
     Verdict finish(BranchId id, boolean commit, int attempt);
   }
 
@@ -39,53 +50,65 @@ final class XaBranch implements Branch {
   private final String participant;
   private final XAResource resource;
   private final Xid xid;
-  private final Home home;
-  private final @Nullable EnlistedConnection pinned;
+  private final ConnectionOwner owner;
+  private final @Nullable EnlistedConnection enlisted;
   private final @Nullable PostgresResource postgres;
 
-  /** Whether the driver's {@code autosave} is changed while the resource works for the branch. */
-  private boolean showsErrors;
+  /**
+   * Whether the driver's {@code autosave} setting was changed and must be restored.
+   */
+  private boolean isAutosaveRestricted;
 
-  /** Whether the resource's work belongs to the branch now. */
+  /**
+   * Whether the resource is associated with the branch, between XA start and end.
+   */
   private boolean associated = true;
 
   private boolean suspended;
 
   private boolean prepared;
-  private boolean over;
+  private boolean isEnded;
 
-  /** Whether an earlier attempt has no known result. */
+  /**
+   * Whether an earlier commit attempt has an unknown outcome.
+   */
   private volatile boolean mayHaveCommitted;
 
-  /** A reader is not prepared, because MySQL would release its locks at that point. */
+  /**
+   * Whether the branch is read-only. It is then not prepared, since MySQL would release its locks.
+   */
   private volatile boolean isReader;
 
   private final AtomicBoolean isReleased = new AtomicBoolean();
 
   /** The conflict to report, unless the branch turns out to be still prepared. */
-  private String denial = "";
+  private String suspectedConflict = "";
 
-  /** Of a branch that was started. */
+  /**
+   * Wraps a branch for which {@link XAResource#start} has already been called.
+   */
   XaBranch(
       BranchId id,
       Xid xid,
       String participant,
       XAResource resource,
-      Home home,
-      @Nullable EnlistedConnection pinned) {
+      ConnectionOwner owner,
+      @Nullable EnlistedConnection enlisted) {
     this.id = id;
     this.xid = xid;
     this.participant = participant;
     this.resource = resource;
-    this.home = home;
-    this.pinned = pinned;
+    this.owner = owner;
+    this.enlisted = enlisted;
     postgres = PostgresResource.behind(resource);
-    showErrors();
+    restrictAutosave();
   }
 
-  /** Errors on a connection of our own are seen where they happen. */
-  private void showErrors() {
-    showsErrors = pinned == null && postgres != null && postgres.showErrors();
+  /**
+   * Restricts autosave on an application-enlisted PostgreSQL resource. A managed connection does not need this, because its proxy sees every error.
+   */
+  private void restrictAutosave() {
+    isAutosaveRestricted = enlisted == null && postgres != null && postgres.restrictAutosave();
   }
 
   @Override
@@ -99,52 +122,56 @@ final class XaBranch implements Branch {
   }
 
   @SuppressWarnings(
-      "ReferenceEquality") // A resource is a connection: one that equals it is not it.
+      "ReferenceEquality") // A resource stands for one connection, so it is compared by identity.
   boolean isOf(XAResource other) {
     return resource == other;
   }
 
   @Override
   public Connection connection() throws SQLException {
-    if (pinned == null) {
+    if (enlisted == null) {
       throw new SQLException(
           "no connection is available: the application owns the enlisted resource");
     }
-    return pinned.view();
+    return enlisted.view();
   }
 
-  /** Ends the association, as {@code flag} of {@link XAResource#end} says. */
+  /**
+   * Ends or suspends the association; {@code flag} is as for {@link XAResource#end}.
+   */
   void end(int flag) throws XAException {
     boolean suspend = flag == XAResource.TMSUSPEND;
     if (associated || (suspended && !suspend)) {
       associated = false;
       suspended = suspend;
-      if (showsErrors && postgres != null) {
-        showsErrors = false;
-        postgres.hideErrorsAgain();
+      if (isAutosaveRestricted && postgres != null) {
+        isAutosaveRestricted = false;
+        postgres.restoreAutosave();
       }
       resource.end(xid, flag);
     }
   }
 
-  /** Begins it again. */
+  /**
+   * Associates the resource with the branch again.
+   */
   void resume() throws XAException {
     if (!associated) {
       resource.start(xid, suspended ? XAResource.TMRESUME : XAResource.TMJOIN);
       associated = true;
       suspended = false;
-      showErrors();
+      restrictAutosave();
     }
   }
 
   @Override
   public @Nullable EnlistedConnection enlistedConnection() {
-    return pinned;
+    return enlisted;
   }
 
   @Override
   public boolean isWorking() {
-    return !prepared && !over && !isReader;
+    return !prepared && !isEnded && !isReader;
   }
 
   /** From now on, a branch that is no longer prepared counts as committed. */
@@ -154,11 +181,11 @@ final class XaBranch implements Branch {
 
   @Override
   public boolean hasOnlyRead() throws SQLException {
-    if (isWorking() && pinned != null && pinned.hasOnlyRead()) {
+    if (isWorking() && enlisted != null && enlisted.hasOnlyRead()) {
       try {
         end(XAResource.TMSUCCESS);
       } catch (XAException rolledBack) {
-        throw new SQLException(XaAnswers.text(rolledBack), rolledBack);
+        throw new SQLException(XaErrors.text(rolledBack), rolledBack);
       }
       isReader = true;
     }
@@ -173,26 +200,28 @@ final class XaBranch implements Branch {
   @Override
   public void release(boolean commit) {
     if (isReader && !isReleased.getAndSet(true)) {
-      Verdict unused = commit ? commitDirectly() : finish(false, 1);
+      Verdict unused = commit ? commitOnePhase() : finish(false, 1);
     }
   }
 
-  /** Ends the work before a commit; returns why that failed, or {@code null}. */
+  /**
+   * Ends the association before a prepare or one-phase commit. Returns {@code null} on success, and otherwise rolls back and returns a no vote.
+   */
   private @Nullable Verdict endWork(boolean isOnePhase) {
     String refusal;
     try {
-      if (pinned != null) {
-        pinned.session().beforeCommit();
+      if (enlisted != null) {
+        enlisted.session().beforeCommit();
       }
       end(XAResource.TMSUCCESS);
-      if (isOnePhase && pinned == null && postgres != null) {
+      if (isOnePhase && enlisted == null && postgres != null) {
         // After an error that the application has ignored, the driver's commit is a rollback that
         // reports success. The query for prepared branches fails in such a transaction.
-        boolean unused = XaAnswers.holds(postgres.driver(), id);
+        boolean unused = XaErrors.holds(postgres.driver(), id);
       }
       return null;
     } catch (XAException failed) {
-      refusal = XaAnswers.text(failed);
+      refusal = XaErrors.text(failed);
     } catch (SQLException failed) {
       refusal = String.valueOf(failed.getMessage());
     } catch (Throwable failed) {
@@ -203,11 +232,11 @@ final class XaBranch implements Branch {
   }
 
   private Verdict ended(Verdict verdict) {
-    over = true;
-    if (pinned != null) {
-      pinned.over();
+    isEnded = true;
+    if (enlisted != null) {
+      enlisted.revoke();
     }
-    home.free();
+    owner.free();
     return verdict;
   }
 
@@ -234,20 +263,22 @@ final class XaBranch implements Branch {
         return ended(new Verdict.No("it was rolled back by an earlier error"));
       }
       prepared = true;
-      return HELD;
+      return VOTE_YES;
     } catch (Throwable thrown) {
-      XAException failed = XaAnswers.asXaError(thrown);
-      if (XaAnswers.isRolledBack(failed)) {
-        return ended(new Verdict.No(XaAnswers.text(failed)));
+      XAException failed = XaErrors.asXaError(thrown);
+      if (XaErrors.isRolledBack(failed)) {
+        return ended(new Verdict.No(XaErrors.text(failed)));
       }
-      prepared = true; // Unknown: the rollback checks whether it is prepared.
-      return new Verdict.Unknown(XaAnswers.text(failed));
+      prepared = true; // The prepare may have succeeded, so the rollback must allow for that.
+      return new Verdict.Unknown(XaErrors.text(failed));
     }
   }
 
-  /** A wrapper may give the driver other ids: then only it can tell. */
+  /**
+   * Checks both the driver and its wrapper, because a wrapper may translate Xids.
+   */
   private boolean isPreparedAt(PostgresResource found) throws XAException {
-    return XaAnswers.holds(found.driver(), id) || XaAnswers.holds(resource, id);
+    return XaErrors.holds(found.driver(), id) || XaErrors.holds(resource, id);
   }
 
   @Override
@@ -258,31 +289,32 @@ final class XaBranch implements Branch {
   @Override
   public Verdict rollback(int attempt) {
     release(false);
-    if (over || isReader) {
+    if (isEnded || isReader) {
       return NOTHING;
     }
-    if (pinned != null && !prepared) {
+    if (enlisted != null && !prepared) {
       try {
-        pinned.session().beforeRollback();
+        enlisted.session().beforeRollback();
       } catch (Throwable notCleaned) {
-        pinned.session().spoil();
+        enlisted.session().markNotReusable();
       }
     }
     try {
       end(XAResource.TMFAIL);
     } catch (Throwable marked) {
-      // It is to be rolled back anyway.
+      // The rollback below follows in any case.
       associated = false;
     }
     return finish(false, attempt);
   }
 
   private Verdict finish(boolean commit, int attempt) {
-    if (over) {
-      return home.finish(id, commit, attempt); // Its connection may serve another transaction.
+    if (isEnded) {
+      // The original connection may already belong to another transaction.
+      return owner.finish(id, commit, attempt);
     }
-    if (!denial.isEmpty()) {
-      return checkDenial(attempt);
+    if (!suspectedConflict.isEmpty()) {
+      return verifyConflict(attempt);
     }
     try {
       if (commit) {
@@ -292,67 +324,69 @@ final class XaBranch implements Branch {
       }
       return ended(NOTHING);
     } catch (Throwable thrown) {
-      XAException failed = XaAnswers.asXaError(thrown);
-      Verdict heuristic = XaAnswers.heuristic(resource, xid, commit, failed);
+      XAException failed = XaErrors.asXaError(thrown);
+      Verdict heuristic = XaErrors.heuristic(resource, xid, commit, failed);
       if (heuristic != null) {
         return ended(heuristic);
       }
-      boolean isRolledBack = XaAnswers.isRolledBack(failed);
+      boolean isRolledBack = XaErrors.isRolledBack(failed);
       if (!prepared || (isRolledBack && !commit)) {
         return dropped(NOTHING);
       }
-      if (commit && (mayHaveCommitted ? isRolledBack : XaAnswers.claimsRollback(failed))) {
-        denial = "it was rolled back: " + XaAnswers.text(failed);
-        return checkDenial(attempt);
+      if (commit && (mayHaveCommitted ? isRolledBack : XaErrors.claimsRollback(failed))) {
+        suspectedConflict = "it was rolled back: " + XaErrors.text(failed);
+        return verifyConflict(attempt);
       }
-      if (commit && !mayHaveCommitted && XaAnswers.isUnknownBranch(failed)) {
+      if (commit && !mayHaveCommitted && XaErrors.isUnknownBranch(failed)) {
         // If another coordinator has committed it, this one is fenced and cannot log the conflict.
-        denial =
+        suspectedConflict =
             "it was ended outside of this coordinator; check whether its rows are there: "
-                + XaAnswers.text(failed);
-        return checkDenial(attempt);
+                + XaErrors.text(failed);
+        return verifyConflict(attempt);
       }
     }
-    return finishByOthers(commit, attempt);
+    return finishViaOwner(commit, attempt);
   }
 
-  /** A branch that is still listed was not rolled back, whatever the error said. */
-  private Verdict checkDenial(int attempt) {
+  /**
+   * Reports the suspected conflict only if the branch is no longer prepared. A branch that is still listed was not rolled back, regardless of the error code, so the commit is retried.
+   */
+  private Verdict verifyConflict(int attempt) {
     try {
       if (!isListed()) {
-        return dropped(new Verdict.Conflict(denial));
+        return dropped(new Verdict.Conflict(suspectedConflict));
       }
-    } catch (SQLException away) {
-      return new Verdict.Unknown(denial + "; " + away.getMessage());
+    } catch (SQLException unreachable) {
+      return new Verdict.Unknown(suspectedConflict + "; " + unreachable.getMessage());
     }
-    denial = "";
-    return finishByOthers(true, attempt);
+    suspectedConflict = "";
+    return finishViaOwner(true, attempt);
   }
 
   private boolean isListed() throws SQLException {
     try {
-      return XaAnswers.holds(resource, id);
+      return XaErrors.holds(resource, id);
     } catch (Throwable broken) {
-      return home.holds(id);
+      return owner.holds(id);
     }
   }
 
-  private Verdict finishByOthers(boolean commit, int attempt) {
-    Verdict verdict = home.finish(id, commit, attempt);
-    mayHaveCommitted = !XaAnswers.isStillPrepared(verdict);
+  private Verdict finishViaOwner(boolean commit, int attempt) {
+    Verdict verdict = owner.finish(id, commit, attempt);
+    mayHaveCommitted = !XaErrors.isStillPrepared(verdict);
     return verdict instanceof Verdict.Ok || verdict instanceof Verdict.Conflict
         ? dropped(verdict)
         : verdict;
   }
 
   private Verdict dropped(Verdict verdict) {
-    over = true;
-    home.drop();
+    isEnded = true;
+    owner.drop();
     return verdict;
   }
 
   @Override
-  public Verdict commitDirectly() {
+  public Verdict commitOnePhase() {
     Verdict refused = endWork(true);
     if (refused != null) {
       return refused;
@@ -361,22 +395,24 @@ final class XaBranch implements Branch {
       resource.commit(xid, true);
       return ended(NOTHING);
     } catch (Throwable thrown) {
-      XAException failed = XaAnswers.asXaError(thrown);
-      Verdict heuristic = XaAnswers.heuristic(resource, xid, true, failed);
+      XAException failed = XaErrors.asXaError(thrown);
+      Verdict heuristic = XaErrors.heuristic(resource, xid, true, failed);
       if (heuristic != null) {
         return ended(heuristic);
       }
       return dropped(
-          XaAnswers.claimsRollback(failed)
+          XaErrors.claimsRollback(failed)
                   || (failed.getCause() instanceof SQLException cause
                       && SqlFailures.commitWasRefused(cause))
                   || failed.errorCode == XAException.XAER_NOTA
-              ? new Verdict.No(XaAnswers.text(failed))
-              : new Verdict.Unknown(XaAnswers.text(failed)));
+              ? new Verdict.No(XaErrors.text(failed))
+              : new Verdict.Unknown(XaErrors.text(failed)));
     }
   }
 
-  /** XA has no call for it. */
+  /**
+   * Always returns {@code Unknown}, because XA cannot look up the outcome of a one-phase commit.
+   */
   @Override
   public Verdict readBack() {
     return new Verdict.Unknown("an XA resource cannot report the result of a one-phase commit");
@@ -389,20 +425,20 @@ final class XaBranch implements Branch {
 
   @Override
   public void abandon() {
-    if (pinned != null) {
-      pinned.cancel();
-      home.drop();
+    if (enlisted != null) {
+      enlisted.cancel();
+      owner.drop();
     }
   }
 
   @Override
   public void leave() {
-    if (!over && !isReleased.getAndSet(true)) {
-      over = true;
-      if (pinned != null) {
-        pinned.over();
+    if (!isEnded && !isReleased.getAndSet(true)) {
+      isEnded = true;
+      if (enlisted != null) {
+        enlisted.revoke();
       }
-      home.leave();
+      owner.leave();
     }
   }
 }

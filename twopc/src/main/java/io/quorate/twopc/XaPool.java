@@ -28,7 +28,7 @@ final class XaPool {
       try {
         connection.close();
       } catch (Throwable gone) {
-        // Closed or broken, it is not used again.
+        // The connection is not used again, even if closing it failed.
       }
     }
 

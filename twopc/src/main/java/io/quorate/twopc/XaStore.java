@@ -34,7 +34,9 @@ final class XaStore implements ResourceManager {
     }
   }
 
-  /** Keeps a connection for the next transaction, if its session can be made what it was. */
+  /**
+   * Returns a connection to the pool if its session can be restored, and otherwise closes it.
+   */
   private void reuse(XaPool.Entry physical, EnlistedConnection used) {
     if (used.foundReadOnly()) {
       pool.discardIdle();
@@ -63,35 +65,37 @@ final class XaStore implements ResourceManager {
       Connection handle = physical.connection().getConnection();
       Xid xid = id.xid();
       XAResource resource = physical.connection().getXAResource();
-      EnlistedConnection pinned = EnlistedConnection.start(handle, resource, xid);
-      return new XaBranch(id, xid, participant, resource, new Home(physical, pinned), pinned);
+      EnlistedConnection enlisted = EnlistedConnection.start(handle, resource, xid);
+      return new XaBranch(id, xid, participant, resource, new PooledOwner(physical, enlisted), enlisted);
     } catch (XAException refused) {
       physical.discard();
-      throw new SQLException("branch not begun: " + XaAnswers.text(refused), refused);
+      throw new SQLException("branch not begun: " + XaErrors.text(refused), refused);
     } catch (Throwable failed) {
       physical.discard();
       throw failed;
     }
   }
 
-  /** The connection one branch is bound to. */
-  private final class Home implements XaBranch.Home {
+  /**
+   * Manages the pooled connection of one branch.
+   */
+  private final class PooledOwner implements XaBranch.ConnectionOwner {
     private final XaPool.Entry physical;
     private final Connection handle;
 
-    private final EnlistedConnection pinned;
+    private final EnlistedConnection enlisted;
     private boolean isFree;
 
-    Home(XaPool.Entry physical, EnlistedConnection pinned) {
+    PooledOwner(XaPool.Entry physical, EnlistedConnection enlisted) {
       this.physical = physical;
-      this.pinned = pinned;
-      this.handle = pinned.connection();
+      this.enlisted = enlisted;
+      this.handle = enlisted.connection();
     }
 
     @Override
     public void free() {
       isFree = true;
-      reuse(physical, pinned);
+      reuse(physical, enlisted);
     }
 
     @Override
@@ -104,7 +108,9 @@ final class XaStore implements ResourceManager {
       physical.discard();
     }
 
-    /** H2 rolls a prepared branch back when its connection is closed, so it stays open there. */
+    /**
+     * Closes the connection, except on H2, where that would roll back a prepared branch.
+     */
     @Override
     public void leave() {
       try {
@@ -112,14 +118,16 @@ final class XaStore implements ResourceManager {
           return;
         }
       } catch (Throwable broken) {
-        // Closing it loses nothing more.
+        // The connection is already broken, so closing it cannot harm the branch.
         physical.discard();
         return;
       }
       physical.discard();
     }
 
-    /** While a server considers the connection alive, no other connection can end the branch. */
+    /**
+     * Closes a broken original connection first, because no other connection can end the branch while the server considers that one alive.
+     */
     @Override
     public Verdict finish(BranchId id, boolean commit, int attempt) {
       try {
@@ -134,14 +142,14 @@ final class XaStore implements ResourceManager {
   }
 
   boolean holds(BranchId id) throws SQLException {
-    return ask(resource -> XaAnswers.holds(resource, id));
+    return withResource(resource -> XaErrors.holds(resource, id));
   }
 
-  private interface Question<T> {
-    T ask(XAResource resource) throws XAException;
+  private interface XaCall<T> {
+    T withResource(XAResource resource) throws XAException;
   }
 
-  private <T> T ask(Question<T> question) throws SQLException {
+  private <T> T withResource(XaCall<T> call) throws SQLException {
     XaPool.Entry physical = pool.borrow();
     try {
       if (physical.isMySql()) {
@@ -149,12 +157,12 @@ final class XaStore implements ResourceManager {
           MySqlServer.requireWritable(handle);
         }
       }
-      T answer = question.ask(physical.connection().getXAResource());
+      T result = call.withResource(physical.connection().getXAResource());
       pool.giveBack(physical);
-      return answer;
+      return result;
     } catch (XAException failed) {
       physical.discard();
-      throw new SQLException(XaAnswers.text(failed), failed);
+      throw new SQLException(XaErrors.text(failed), failed);
     } catch (SQLException failed) {
       physical.discard();
       pool.discardIdle();
@@ -168,14 +176,14 @@ final class XaStore implements ResourceManager {
   @Override
   public Verdict finish(BranchId id, boolean commit, byte[] held, int attempt) {
     try {
-      return ask(resource -> XaAnswers.finish(resource, id, commit, attempt));
-    } catch (Throwable away) {
-      return new Verdict.Unknown(String.valueOf(away.getMessage()));
+      return withResource(resource -> XaErrors.finish(resource, id, commit, attempt));
+    } catch (Throwable unreachable) {
+      return new Verdict.Unknown(String.valueOf(unreachable.getMessage()));
     }
   }
 
   @Override
-  public Verdict prove(BranchId id, byte[] evidence) {
+  public Verdict recoverVote(BranchId id, byte[] evidence) {
     return new Verdict.Unknown("an XA resource cannot rule out a late prepare of this branch");
   }
 
@@ -186,7 +194,7 @@ final class XaStore implements ResourceManager {
 
   @Override
   public List<Prepared> prepared() throws SQLException {
-    return ask(
+    return withResource(
         resource -> {
           List<Prepared> found = new ArrayList<>();
           for (Xid xid : resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN)) {

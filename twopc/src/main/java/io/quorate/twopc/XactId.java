@@ -7,34 +7,30 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The number that PostgreSQL gave to a transaction; {@code pg_xact_status} returns the status for
- * it.
- *
- * <p>A server that crashes gives out the numbers again that it had not fsynced: then the status is
- * that of another transaction. So a number counts only until the server's next crash recovery,
- * except once the transaction is known to be prepared, which makes the number durable. On another
- * server it proves nothing.
- *
- * @param number empty where none is known
- * @param life the value of {@link #LIFE} then; empty once the number is on disk
- * @param server the {@link ServerIdentity} that gave it; empty in records that lack it
+ * A PostgreSQL transaction ID, with the context needed to trust {@code pg_xact_status} for it.
+ * 
+ * <p>After a crash, the server reuses IDs that had not reached its write-ahead log on disk. The status of such an ID describes an unrelated transaction, so trusting it could report lost work as committed. An ID is therefore valid only within one <em>incarnation</em> of the server, that is, until the next crash recovery, unless PREPARE has made it durable. It is never trusted on a different server.
+ * @param number the transaction ID, or an empty string if it is unknown
+ * @param incarnation the value of {@link #INCARNATION} when the ID was read; empty once the ID is durable
+ * @param server the {@link ServerIdentity} of the server that assigned the ID; empty if not recorded
  */
-record XactId(String number, String life, String server) {
+record XactId(String number, String incarnation, String server) {
   static final XactId NONE = new XactId("", "", "");
 
-  /** The status of a number that the server has not given out yet. */
+  /**
+   * The status of an ID that the server has not assigned yet.
+   */
   static final String FUTURE = "future";
 
-  /** The status of any number on another server than the one that gave it. */
+  /**
+   * The status of an ID that a different server assigned.
+   */
   static final String FOREIGN = "foreign";
 
   /**
-   * SQL for a value that changes whenever the server recovers from a crash, or a standby takes
-   * over: the time of the last reset of its statistics. A clean restart keeps it, and the numbers.
-   * It also changes if an administrator resets the statistics; then a number is distrusted
-   * needlessly, which is safe.
+   * SQL for a value that changes whenever the server recovers from a crash or a standby takes over: the time of the last statistics reset. A clean restart preserves both this value and the IDs. A manual reset changes it too, which is safe, because it only causes a valid ID to be distrusted.
    */
-  static final String LIFE =
+  static final String INCARNATION =
       "coalesce(extract(epoch from pg_stat_get_bgwriter_stat_reset_time())::text, 'never')";
 
   private static final Duration STILL_RUNNING = Duration.ofMillis(100);
@@ -44,7 +40,7 @@ record XactId(String number, String life, String server) {
   }
 
   byte[] encode() {
-    String origin = server.isEmpty() ? life : life + '@' + server;
+    String origin = server.isEmpty() ? incarnation : incarnation + '@' + server;
     return (origin.isEmpty() ? number : number + '/' + origin).getBytes(US_ASCII);
   }
 
@@ -60,18 +56,17 @@ record XactId(String number, String life, String server) {
   }
 
   /**
-   * Whether the number still belongs to this transaction, by the server's present {@link #LIFE}.
+   * Returns whether the ID cannot have been reused for another transaction.
    */
-  private boolean isOurs(String lifeNow) {
-    return life.isEmpty() || life.equals(lifeNow);
+  private boolean isStillValid(String currentIncarnation) {
+    return incarnation.isEmpty() || incarnation.equals(currentIncarnation);
   }
 
   /**
-   * The verdict for a branch that was, or may have been, prepared, and is not (any more).
-   *
-   * @param status the server's status of the number; {@code null} if it is too old
+   * Returns the verdict for a commit or rollback that found the branch not prepared.
+   * @param status the result of {@code pg_xact_status}, which is {@code null} for a very old ID
    */
-  Verdict ended(boolean commit, @Nullable String status, String lifeNow) {
+  Verdict ended(boolean commit, @Nullable String status, String currentIncarnation) {
     if (commit && FOREIGN.equals(status)) {
       return onAnotherServer();
     }
@@ -80,8 +75,9 @@ record XactId(String number, String life, String server) {
           "the server has no record of transaction %s: it was restored from an older copy"
               .formatted(number));
     }
-    if (!isOurs(lifeNow)) {
-      // Whether it was prepared is not known, so it is to be rolled back; and it is not there.
+    if (!isStillValid(currentIncarnation)) {
+      // The ID is not marked durable, so the branch never voted yes and the decision is a
+      // rollback. The branch did not survive the crash, so there is nothing left to do.
       return Branch.NOTHING;
     }
     return switch (status) {
@@ -95,25 +91,23 @@ record XactId(String number, String life, String server) {
               ? new Verdict.Conflict(
                   "it was rolled back outside of this coordinator, transaction " + number)
               : Branch.NOTHING;
-      // Its first connection is lost, and the server has not detected that yet.
+      // The server has not yet detected that the original connection is lost.
       case "in progress" -> new Verdict.Ongoing(STILL_RUNNING);
-      // So old that the server has no status, or the number was not known here: it is not prepared,
-      // so it is done.
+      // No status is available, for example because the ID is too old or was not recorded. The
+      // branch is not prepared, so assume that it ended as decided.
       case null, default -> Branch.NOTHING;
     };
   }
 
   /**
-   * The verdict for a branch that no coordinator has ended, and that is not prepared now.
-   *
-   * @return Ok where it was committed outside of this coordinator or may have been lost in a
-   *     failover, so that the conflict is detected when the branch is ended
+   * Returns the vote of a branch that is not prepared and that no coordinator has ended.
+   * @return Ok if it was committed externally or may have been lost in a failover, so that the second phase checks it against the decision
    */
-  Verdict neverPrepared(@Nullable String status, String lifeNow) {
+  Verdict neverPrepared(@Nullable String status, String currentIncarnation) {
     if (FOREIGN.equals(status)) {
       return new Verdict.Ok(onDisk().encode());
     }
-    if (!isOurs(lifeNow)) {
+    if (!isStillValid(currentIncarnation)) {
       return new Verdict.No("its server failed before it was prepared");
     }
     return switch (status) {
@@ -123,12 +117,14 @@ record XactId(String number, String life, String server) {
     };
   }
 
-  /** The result of a commit whose answer was lost. */
-  Verdict committed(@Nullable String status, String lifeNow) {
+  /**
+   * Returns the outcome of a one-phase commit whose response was lost.
+   */
+  Verdict committed(@Nullable String status, String currentIncarnation) {
     if (FOREIGN.equals(status)) {
       return onAnotherServer();
     }
-    if (!isOurs(lifeNow)) {
+    if (!isStillValid(currentIncarnation)) {
       return "committed".equals(status)
           ? new Verdict.Conflict(
               "unknown whether it has committed: the server has failed since, and may have"

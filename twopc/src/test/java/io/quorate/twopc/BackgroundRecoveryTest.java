@@ -18,13 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** One faulty database stops neither expiry nor the recovery of the others. */
 @Timeout(300)
 final class BackgroundRecoveryTest {
-  @RegisterExtension final Opened opened = new Opened();
-  private Tapped first;
+  @RegisterExtension final AutoCloser opened = new AutoCloser();
+  private SqlInterceptor first;
   private Banks banks;
 
   @BeforeEach
   void open(@TempDir Path directory) throws Exception {
-    first = new Tapped(Postgres.shared().newDatabase());
+    first = new SqlInterceptor(Postgres.shared().newDatabase());
     banks =
         opened.add(
             new Banks(

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 
-/** Two banks in two databases, with 100 in each, and a coordinator whose clock stands still. */
+/**
+ * Two bank databases with 100 cents each, and a coordinator with a manually advanced clock.
+ */
 final class Banks implements AutoCloseable {
   static final TwoPhaseConfig CONFIG =
       TwoPhaseConfig.named("bank")
@@ -72,13 +74,17 @@ final class Banks implements AutoCloseable {
     return TwoPhaseCoordinator.open(on, config, nanos::get, participants);
   }
 
-  /** What writes and reads the log. */
+  /**
+   * Returns the coordinator's protocol, for tests that write log records directly.
+   */
   TransactionProtocol<?> protocol() {
     Branches branches = new Branches(List.of(participants), config.callTimeout());
-    return Commitment.protocol(Ending.PROTOCOL, Registration.LAZY, branches);
+    return Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, branches);
   }
 
-  /** The coordinator goes, and the next one takes its log. */
+  /**
+   * Closes the coordinator and opens a new one on the same log.
+   */
   void reopen() throws EpochHeldException {
     coordinator.close();
     log.close();
@@ -86,10 +92,12 @@ final class Banks implements AutoCloseable {
     coordinator = open(log);
   }
 
-  /** Time for a sweep. */
+  /**
+   * Advances the clock by one scan interval and runs the recovery scan.
+   */
   void sweep() {
     nanos.addAndGet(config.sweepEvery().toNanos());
-    coordinator.look();
+    coordinator.runMaintenance();
   }
 
   /** Moves money from a to b. */

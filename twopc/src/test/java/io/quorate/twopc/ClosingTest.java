@@ -12,24 +12,28 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a coordinator leaves behind when it closes: nothing that still runs. */
+/**
+ * Checks that no background work is still running after a coordinator has closed.
+ */
 class ClosingTest {
 
-  /** Else an application that closes its databases next would pull them away from it. */
+  /**
+   * Otherwise the application could close its data sources while the scan still uses them.
+   */
   @Test
-  void a_coordinator_that_closes_waits_for_its_sweep(@TempDir Path directory) throws Exception {
-    Tapped a = new Tapped(Postgres.shared().newDatabase());
-    TwoPhaseConfig patient = Banks.CONFIG.withCallTimeout(Duration.ofMinutes(1));
-    Banks banks = new Banks(directory, patient, a.dataSource(), Postgres.shared().newDatabase());
-    CountDownLatch looking = new CountDownLatch(1);
-    CountDownLatch seen = new CountDownLatch(1);
+  void close_waits_for_a_running_recovery_scan(@TempDir Path directory) throws Exception {
+    SqlInterceptor a = new SqlInterceptor(Postgres.shared().newDatabase());
+    TwoPhaseConfig longTimeout = Banks.CONFIG.withCallTimeout(Duration.ofMinutes(1));
+    Banks banks = new Banks(directory, longTimeout, a.dataSource(), Postgres.shared().newDatabase());
+    CountDownLatch scanStarted = new CountDownLatch(1);
+    CountDownLatch resumeScan = new CountDownLatch(1);
     List<String> ends = new CopyOnWriteArrayList<>();
     a.watch(
         sql -> {
           if (sql.contains("gid, prepared")) {
-            looking.countDown();
+            scanStarted.countDown();
             try {
-              seen.await();
+              resumeScan.await();
             } catch (InterruptedException e) {
               throw new AssertionError(e);
             }
@@ -37,7 +41,7 @@ class ClosingTest {
           }
         });
     Thread sweeping = Thread.ofPlatform().start(banks::sweep);
-    looking.await();
+    scanStarted.await();
     Thread closing =
         Thread.ofPlatform()
             .start(
@@ -46,7 +50,7 @@ class ClosingTest {
                   ends.add("closed");
                 });
     await().until(() -> closing.getState() == Thread.State.TIMED_WAITING || !closing.isAlive());
-    seen.countDown();
+    resumeScan.countDown();
     closing.join();
     sweeping.join();
     assertThat(ends).containsExactly("swept", "closed");

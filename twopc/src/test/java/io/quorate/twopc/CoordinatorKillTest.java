@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Coordinators die by {@code kill -9} in the middle of their work, {@code -Dquorate.kills=N} times.
+ * Kills coordinator processes with SIGKILL during transfers. {@code -Dquorate.kills=N} sets the number of kills.
  */
 @Tag("trap-4")
 @Tag("trap-5")
@@ -33,15 +33,15 @@ class CoordinatorKillTest {
   private final Queue<String> undone = new ConcurrentLinkedQueue<>();
 
   @Test
-  void money_is_neither_made_nor_lost_when_coordinators_are_killed(@TempDir Path directory)
+  void money_is_conserved_when_coordinators_are_killed(@TempDir Path directory)
       throws Exception {
     PGSimpleDataSource a = Postgres.shared().newDatabase();
     PGSimpleDataSource b = Postgres.shared().newDatabase();
     Transfers.prepare(a);
     Transfers.prepare(b);
-    for (int life = 0; life < KILLS; life++) {
-      String early = Boolean.toString(life % 2 == 1);
-      runAndKill(List.of(directory.toString(), a.getURL(), b.getURL(), early), 5 + life * 7 % 31);
+    for (int round = 0; round < KILLS; round++) {
+      String early = Boolean.toString(round % 2 == 1);
+      runAndKill(List.of(directory.toString(), a.getURL(), b.getURL(), early), 5 + round * 7 % 31);
     }
     AtomicLong nanos = new AtomicLong();
     try (var log = FileTransactionLog.open(directory);
@@ -64,18 +64,18 @@ class CoordinatorKillTest {
         Command.java(TransferProcess.class, Command.SHORT_LIVED, "-Xmx256m")
             .with(arguments)
             .start()) {
-      for (int heard = 0; heard < transfers; ) {
+      for (int committed = 0; committed < transfers; ) {
         Optional<String> line = process.readLine();
         assertThat(line).as("the process lives until it is killed").isPresent();
-        heard += hear(line.orElseThrow()) ? 1 : 0;
+        committed += recordOutcome(line.orElseThrow()) ? 1 : 0;
       }
       process.kill();
-      process.remainingLines().forEach(this::hear);
+      process.remainingLines().forEach(this::recordOutcome);
       assertThat(process.awaitExit()).isNotZero();
     }
   }
 
-  private boolean hear(String line) {
+  private boolean recordOutcome(String line) {
     String[] words = line.split(" ", 2);
     switch (words[0]) {
       case "done" -> done.add(words[1]);

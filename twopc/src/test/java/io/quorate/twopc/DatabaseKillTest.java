@@ -22,8 +22,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 import org.testcontainers.containers.GenericContainer;
 
 /**
- * A database dies by {@code kill -9} in the middle of transfers and comes back, {@code
- * -Dquorate.kills=N} times.
+ * Kills a database with SIGKILL during transfers and restarts it. {@code -Dquorate.kills=N} sets the number of kills.
  */
 @Tag("trap-36")
 class DatabaseKillTest {
@@ -38,7 +37,7 @@ class DatabaseKillTest {
 
   @Test
   @Tag("long")
-  void money_is_neither_made_nor_lost_when_a_database_is_killed(@TempDir Path directory)
+  void money_is_conserved_when_a_database_is_killed(@TempDir Path directory)
       throws Exception {
     try (Postgres server = Postgres.start(directory.resolve("data"))) {
       transfer(directory, server.dataSource(), KILLS, server::crashAndRestart);
@@ -114,8 +113,9 @@ class DatabaseKillTest {
         } else if (outcome instanceof Outcome.Undone) {
           undone.add(outcome.id().value());
         }
-      } catch (SQLException away) {
-        // It never came to a commit. The server needs the processor more than the next try does.
+      } catch (SQLException unavailable) {
+        // The transfer failed before its commit. Back off to leave CPU time for the restarting
+        // server.
         LockSupport.parkNanos(RETRY_NANOS);
       }
     }

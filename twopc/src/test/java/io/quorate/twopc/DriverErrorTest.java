@@ -21,11 +21,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.xa.PGXADataSource;
 
-/** An error at each call to a driver in turn leaves a true outcome and no open connection. */
+/**
+ * Injects an {@link Error} into each driver call in turn, and checks that the reported outcome matches the database and that no connection leaks.
+ */
 @Tag("integration")
 @Timeout(600)
 final class DriverErrorTest {
-  @RegisterExtension final Opened opened = new Opened();
+  @RegisterExtension final AutoCloser opened = new AutoCloser();
   @TempDir Path directory;
   private final FaultyDriver driver = new FaultyDriver();
 
@@ -90,7 +92,8 @@ final class DriverErrorTest {
     source.setUrl(url);
     source.setUser("postgres");
     Participant participant = Participant.xa("faulty", driver.wrap(XADataSource.class, source));
-    participant.store().close(); // It then keeps no idle connections.
+    // A closed pool keeps no idle connections, which would look like leaks.
+    participant.store().close();
     return participant;
   }
 

@@ -26,12 +26,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Resources that an application enlists by itself, and all they can answer. */
+/**
+ * Tests application-enlisted XA resources with each kind of vote and error code.
+ */
 @Timeout(300)
 class EnlistedTest {
   @TempDir Path directory;
-  private final Scripted one = new Scripted();
-  private final Scripted two = new Scripted();
+  private final ScriptedXaResource one = new ScriptedXaResource();
+  private final ScriptedXaResource two = new ScriptedXaResource();
   private TransactionLog log;
   private TwoPhaseCoordinator coordinator;
 
@@ -47,9 +49,9 @@ class EnlistedTest {
     log.close();
   }
 
-  private Outcome<TxId> commit(Scripted... resources) throws XAException {
+  private Outcome<TxId> commit(ScriptedXaResource... resources) throws XAException {
     TwoPhaseTransaction tx = coordinator.begin();
-    for (Scripted each : resources) {
+    for (ScriptedXaResource each : resources) {
       tx.enlist(each);
     }
     return tx.commit();
@@ -60,21 +62,21 @@ class EnlistedTest {
   }
 
   @Test
-  void two_take_two_phases_and_one_takes_one() throws Exception {
+  void two_resources_commit_in_two_phases_and_a_single_resource_in_one() throws Exception {
     Outcome<TxId> both = commit(one, two);
     assertThat(both).isInstanceOf(Outcome.Done.class);
-    assertThat(one.asked).containsExactly("start", "end", "prepare", "commit");
-    assertThat(two.asked).isEqualTo(one.asked);
+    assertThat(one.calls).containsExactly("start", "end", "prepare", "commit");
+    assertThat(two.calls).isEqualTo(one.calls);
     assertThat(forced(both.id())).isEqualTo(1);
 
-    one.asked.clear();
+    one.calls.clear();
     Outcome<TxId> alone = commit(one);
-    assertThat(one.asked).containsExactly("start", "end", "commit one phase");
+    assertThat(one.calls).containsExactly("start", "end", "commit one phase");
     assertThat(log.read(alone.id())).isEmpty();
   }
 
   @Test
-  void a_resource_may_leave_and_come_back() throws Exception {
+  void a_resource_can_be_delisted_and_enlisted_again() throws Exception {
     TwoPhaseTransaction tx = coordinator.begin();
     tx.enlist(one);
     assertThat(tx.delist(one, XAResource.TMSUSPEND)).isTrue();
@@ -82,34 +84,36 @@ class EnlistedTest {
     tx.enlist(one);
     assertThat(tx.delist(one, XAResource.TMSUCCESS)).isTrue();
     assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
-    assertThat(one.asked).containsExactly("start", "end", "start", "end", "commit one phase");
+    assertThat(one.calls).containsExactly("start", "end", "start", "end", "commit one phase");
 
     TwoPhaseTransaction failed = coordinator.begin();
     failed.enlist(two);
     assertThat(failed.delist(two, XAResource.TMFAIL)).isTrue();
     assertThat(failed.commit()).isInstanceOf(Outcome.Undone.class);
-    assertThat(two.asked).endsWith("end", "rollback");
+    assertThat(two.calls).endsWith("end", "rollback");
   }
 
   @Test
   @Tag("trap-43")
-  void the_last_takes_one_phase_if_all_others_have_only_read() throws Exception {
-    one.reads();
+  void the_last_resource_commits_in_one_phase_if_all_others_are_read_only() throws Exception {
+    one.votesReadOnly();
     Outcome<TxId> outcome = commit(one, two);
     assertThat(outcome).isInstanceOf(Outcome.Done.class);
-    assertThat(two.asked).containsExactly("start", "end", "commit one phase");
+    assertThat(two.calls).containsExactly("start", "end", "commit one phase");
     assertThat(forced(outcome.id())).isZero();
   }
 
   @Test
-  void one_that_refuses_to_prepare_undoes_all() throws Exception {
+  void a_failed_prepare_rolls_back_all_branches() throws Exception {
     two.fails("prepare", XAException.XA_RBDEADLOCK);
     assertThat(commit(one, two)).isInstanceOf(Outcome.Undone.class);
-    assertThat(one.asked).containsExactly("start", "end", "prepare", "rollback");
+    assertThat(one.calls).containsExactly("start", "end", "prepare", "rollback");
     assertThat(one.prepared).isEmpty();
   }
 
-  /** An error code after the decision proves nothing, what is prepared does. */
+  /**
+   * After the decision, the list of prepared branches is trusted over the error code.
+   */
   @ParameterizedTest
   @Tag("trap-37")
   @Tag("trap-41")
@@ -121,7 +125,7 @@ class EnlistedTest {
         XAException.XA_RETRY,
         0
       })
-  void an_error_after_the_decision_is_looked_into_and_the_commit_repeated(int code)
+  void a_failed_commit_is_retried_while_the_branch_is_prepared(int code)
       throws Exception {
     two.fails("commit", code);
     assertThat(commit(one, two)).isInstanceOf(Outcome.Done.class);
@@ -136,27 +140,29 @@ class EnlistedTest {
         XAException.XA_HEURMIX,
         XAException.XA_HEURHAZ,
       })
-  void what_a_resource_decided_by_itself_is_a_hazard_with_facts(int code) throws Exception {
+  void a_heuristic_outcome_is_reported_as_a_hazard(int code) throws Exception {
     two.fails("commit", code);
     Outcome<TxId> outcome = commit(one, two);
     assertThat(outcome).isInstanceOf(Outcome.Hazard.class);
     List<String> facts = ((Outcome.Hazard<TxId>) outcome).facts();
     assertThat(facts.get(0)).contains("xa-1: CONFIRM");
     assertThat(facts.get(1)).contains("xa-2: CONFIRM_CONFLICT").contains("by itself");
-    assertThat(one.asked).endsWith("commit");
+    assertThat(one.calls).endsWith("commit");
   }
 
   @Test
-  void who_committed_by_itself_as_was_decided_may_forget_it() throws Exception {
+  void a_heuristic_commit_that_matches_the_decision_is_forgotten() throws Exception {
     two.fails("commit", XAException.XA_HEURCOM);
     assertThat(commit(one, two)).isInstanceOf(Outcome.Done.class);
-    assertThat(two.asked).endsWith("commit", "forget");
+    assertThat(two.calls).endsWith("commit", "forget");
   }
 
-  /** Where the resource has no memory to ask. */
+  /**
+   * XA provides no way to look up the outcome afterwards.
+   */
   @Test
   @Tag("trap-42")
-  void a_lost_answer_to_a_commit_in_one_phase_is_not_guessed() throws Exception {
+  void a_lost_response_to_a_one_phase_commit_is_a_hazard() throws Exception {
     one.fails("commit one phase", XAException.XAER_RMFAIL);
     Outcome<TxId> outcome = commit(one);
     assertThat(outcome).isInstanceOf(Outcome.Hazard.class);
@@ -164,8 +170,8 @@ class EnlistedTest {
   }
 
   @Test
-  void a_lost_answer_to_the_only_writer_among_readers_is_not_guessed() throws Exception {
-    one.reads();
+  void a_lost_commit_response_from_the_only_writer_is_a_hazard() throws Exception {
+    one.votesReadOnly();
     two.fails("commit one phase", XAException.XAER_RMFAIL);
     Outcome<TxId> outcome = commit(one, two);
     assertThat(outcome).isInstanceOf(Outcome.Hazard.class);
@@ -198,7 +204,7 @@ class EnlistedTest {
       assertThat(commit(one.throwsAt("rollback", kind), two.throwsAt(call, kind)))
           .isInstanceOf(Outcome.Undone.class);
       assertThat(one.prepared).isEmpty();
-      assertThat(two.asked).endsWith("rollback");
+      assertThat(two.calls).endsWith("rollback");
     }
   }
 
@@ -206,7 +212,7 @@ class EnlistedTest {
   @EnumSource(Thrown.class)
   void anything_thrown_after_the_decision_repeats_only_that_commit(Thrown kind) throws Exception {
     assertThat(commit(one, two.throwsAt("commit", kind))).isInstanceOf(Outcome.Done.class);
-    assertThat(one.asked).containsExactly("start", "end", "prepare", "commit");
+    assertThat(one.calls).containsExactly("start", "end", "prepare", "commit");
     assertThat(two.prepared).isEmpty();
 
     one.fails("commit one phase", XAException.XA_HEURCOM).throwsAt("forget", kind);
@@ -225,6 +231,6 @@ class EnlistedTest {
                     }))
         .hasMessage("injected");
 
-    assertThat(one.asked).containsExactly("start", "end", "rollback");
+    assertThat(one.calls).containsExactly("start", "end", "rollback");
   }
 }

@@ -14,18 +14,20 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** The command for people. */
+/**
+ * Tests the command line tool for in-doubt transactions.
+ */
 @Timeout(300)
 class InDoubtToolTest {
-  private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
 
   private int run(String... arguments) {
-    PrintStream to = new PrintStream(said, true, UTF_8);
+    PrintStream to = new PrintStream(output, true, UTF_8);
     return InDoubtTool.run(arguments, to, to);
   }
 
   @Test
-  void it_lists_what_is_in_doubt_and_ends_it(@TempDir Path log) throws Exception {
+  void lists_and_resolves_in_doubt_branches(@TempDir Path log) throws Exception {
     PGSimpleDataSource bank = Postgres.shared().newDatabase();
     String url = bank.getURL();
     String at = "a=" + url + (url.contains("?") ? "&" : "?") + "user=postgres";
@@ -38,29 +40,29 @@ class InDoubtToolTest {
     }
 
     assertThat(run("list", log.toString(), "shop", at))
-        .as(said.toString(UTF_8))
+        .as(output.toString(UTF_8))
         .isEqualTo(InDoubtTool.IN_DOUBT);
-    assertThat(said.toString(UTF_8)).contains("a quorate:shop.1.8:a since=").contains("rolls back");
+    assertThat(output.toString(UTF_8)).contains("a quorate:shop.1.8:a since=").contains("rolls back");
     assertThat(run("list", log.toString(), "other", at)).isEqualTo(InDoubtTool.CLEAR);
     FileTransactionLog held = FileTransactionLog.open(log);
     assertThat(run("finish", log.toString(), "shop", at)).isEqualTo(InDoubtTool.USAGE);
     held.close();
-    said.reset();
-    // The first epoch is this one's own, which began no such transaction either.
+    output.reset();
+    // The tool acquires epoch 1, the branch's own epoch, but has no such transaction in flight.
     assertThat(run("finish", log.toString(), "shop", at)).isEqualTo(InDoubtTool.CLEAR);
-    assertThat(said.toString(UTF_8))
+    assertThat(output.toString(UTF_8))
         .startsWith("a quorate:shop.1.8:a since=")
         .endsWith(" rolls back\nnothing is in doubt\n");
     assertThat(Sql.number(bank, "select count(*) from entry")).isZero();
   }
 
   @Test
-  void wrong_arguments_are_named(@TempDir Path log) {
+  void usage_errors_name_the_invalid_argument(@TempDir Path log) {
     assertThat(run("finish", log.toString(), "shop", "a=db1/bank")).isEqualTo(InDoubtTool.USAGE);
-    assertThat(said.toString(UTF_8))
+    assertThat(output.toString(UTF_8))
         .startsWith("quorate tx: a=db1/bank (expected: jdbc:postgresql://");
     assertThat(run("show")).isEqualTo(InDoubtTool.USAGE);
     assertThat(run("list", "/nowhere", "shop", "a=b")).isEqualTo(InDoubtTool.USAGE);
-    assertThat(said.toString(UTF_8)).contains("/nowhere: not a directory").contains("usage: ");
+    assertThat(output.toString(UTF_8)).contains("/nowhere: not a directory").contains("usage: ");
   }
 }

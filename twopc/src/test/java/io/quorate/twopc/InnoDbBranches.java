@@ -28,7 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** MySQL or MariaDB beside PostgreSQL, wherever it runs. */
+/**
+ * Tests transactions across PostgreSQL and a MySQL or MariaDB server that a subclass provides.
+ */
 @Timeout(300)
 abstract class InnoDbBranches {
   @TempDir Path directory;
@@ -70,7 +72,7 @@ abstract class InnoDbBranches {
   }
 
   @Test
-  void it_commits_and_rolls_back_with_others() throws Exception {
+  void commits_and_rolls_back_together_with_postgres() throws Exception {
     assertThat(coordinator.run(tx -> insert(tx, 1))).isInstanceOf(Outcome.Done.class);
     try (TwoPhaseTransaction tx = coordinator.begin()) {
       String unused = insert(tx, 2);
@@ -80,10 +82,12 @@ abstract class InnoDbBranches {
     }
   }
 
-  /** "no such branch" means that another connection still has it. */
+  /**
+   * On MariaDB, an "unknown XID" error can mean that another connection still owns the branch.
+   */
   @Test
   @Tag("trap-37")
-  void a_branch_whose_connection_lives_is_not_taken_for_ended() throws Exception {
+  void a_branch_owned_by_an_open_connection_is_not_considered_finished() throws Exception {
     BranchId id = new BranchId(new TxId("bank.0.1"), "maria");
     XAConnection owner = ((XADataSource) maria).getXAConnection();
     XAResource resource = owner.getXAResource();
@@ -114,7 +118,7 @@ abstract class InnoDbBranches {
         "set autocommit = 1",
         "lock tables entry write"
       })
-  void a_statement_that_would_commit_is_refused_and_nothing_stays(String sql) throws Exception {
+  void a_statement_that_would_commit_is_rejected_and_the_transaction_rolls_back(String sql) throws Exception {
     TwoPhaseTransaction tx = coordinator.begin();
     String unused = insert(tx, 1);
     assertThatThrownBy(() -> Sql.execute(tx.connection(atMaria), sql))

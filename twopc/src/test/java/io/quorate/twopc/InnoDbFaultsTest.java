@@ -47,7 +47,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where MySQL, MariaDB or their drivers differ from what XA suggests. */
+/**
+ * Tests the cases in which MySQL, MariaDB or their drivers deviate from the usual XA behaviour.
+ */
 @Tag("integration")
 @ParameterizedClass
 @EnumSource(MySql.Product.class)
@@ -147,7 +149,7 @@ final class InnoDbFaultsTest {
     List<InDoubt.Prepared> seen = new ArrayList<>();
     beforeCommit.set(
         () -> {
-          neighbour.look();
+          neighbour.runMaintenance();
           return seen.addAll(neighbour.inDoubt().branches());
         });
 
@@ -171,7 +173,7 @@ final class InnoDbFaultsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void the_tool_ends_orphans_with_and_without_the_identity(boolean hasIdentity) throws Exception {
+  void the_tool_rolls_back_orphaned_branches_with_or_without_a_log_digest(boolean hasIdentity) throws Exception {
     String id = hasIdentity ? open("").run(tx -> "").id().value() : "bank.0.1";
     close();
     String log = Files.createDirectories(directory.resolve("log0")).toString();
@@ -260,7 +262,7 @@ final class InnoDbFaultsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "&pinGlobalTxToPhysicalConnection=true"})
-  void another_connection_commits_what_a_lost_one_has_prepared(String options) throws Exception {
+  void a_prepared_branch_commits_on_a_new_connection_if_its_own_is_lost(String options) throws Exception {
     TwoPhaseTransaction tx = payBoth(open(options));
     long session = Sql.number(tx.connection(b), "select connection_id()");
     beforeCommit.set(
@@ -349,7 +351,7 @@ final class InnoDbFaultsTest {
                             + " sum%'")
                     .isEmpty());
     nanos.addAndGet(Duration.ofDays(1).toNanos());
-    coordinator.look();
+    coordinator.runMaintenance();
 
     assertThatThrownBy(waiting::get).hasCauseInstanceOf(SQLException.class);
     await().until(() -> !isLocked(urlB));

@@ -21,16 +21,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Databases that were seen to write are prepared without being asked whether they have. */
+/**
+ * Branches whose update counts show a write are prepared without the read-only check.
+ */
 class KnownWritersTest {
-  private static final String QUESTION = "if_assigned";
+  private static final String READ_ONLY_CHECK = "if_assigned";
 
-  private Tapped a;
+  private SqlInterceptor a;
   private Banks banks;
 
   @BeforeEach
   void open(@TempDir Path directory) throws Exception {
-    a = new Tapped(Postgres.shared().newDatabase());
+    a = new SqlInterceptor(Postgres.shared().newDatabase());
     banks = new Banks(directory, Banks.CONFIG, a.dataSource(), Postgres.shared().newDatabase());
   }
 
@@ -39,8 +41,10 @@ class KnownWritersTest {
     banks.close();
   }
 
-  /** A way to change rows, and to say so. */
-  private enum Way {
+  /**
+   * The JDBC methods that change rows and report an update count.
+   */
+  private enum WriteMethod {
     EXECUTE {
       @Override
       void write(Connection at, String sql) throws SQLException {
@@ -78,25 +82,27 @@ class KnownWritersTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Way.class)
-  void who_was_seen_to_write_is_not_asked(Way way) throws Exception {
+  @EnumSource(WriteMethod.class)
+  void a_known_writer_skips_the_read_only_check(WriteMethod method) throws Exception {
     Outcome<Boolean> outcome =
         banks.coordinator.run(
             tx -> {
-              way.write(tx.connection(banks.atA), "update account set cents = 7 where id = 1");
-              way.write(tx.connection(banks.atB), "update account set cents = 8 where id = 1");
+              method.write(tx.connection(banks.atA), "update account set cents = 7 where id = 1");
+              method.write(tx.connection(banks.atB), "update account set cents = 8 where id = 1");
               return true;
             });
     assertThat(outcome).isInstanceOf(Outcome.Done.class);
-    assertThat(a.sent).noneMatch(sql -> sql.contains(QUESTION));
+    assertThat(a.sent).noneMatch(sql -> sql.contains(READ_ONLY_CHECK));
     assertThat(banks.cents(banks.a)).isEqualTo(7);
     assertThat(banks.cents(banks.b)).isEqualTo(8);
   }
 
-  /** A function writes, and its statement looks like a question. */
+  /**
+   * A function called from a SELECT writes without reporting an update count.
+   */
   @Test
   @Tag("trap-43")
-  void who_was_not_seen_to_write_is_asked() throws Exception {
+  void a_branch_without_an_observed_write_gets_the_read_only_check() throws Exception {
     Sql.execute(
         banks.a,
         "create function take() returns int language sql"
@@ -109,17 +115,19 @@ class KnownWritersTest {
               return Sql.number(tx.connection(banks.atA), "select take()");
             });
     assertThat(outcome).isInstanceOf(Outcome.Done.class);
-    assertThat(a.sent).anyMatch(sql -> sql.contains(QUESTION));
+    assertThat(a.sent).anyMatch(sql -> sql.contains(READ_ONLY_CHECK));
     assertThat(banks.cents(banks.a)).isEqualTo(90);
     assertThat(banks.cents(banks.b)).isEqualTo(110);
   }
 
-  /** Nobody has heard its number: it is found by its name, now or when it comes late. */
+  /**
+   * The PostgreSQL transaction ID is unknown, so the branch has to be found by its global ID.
+   */
   @ParameterizedTest
   @Tag("trap-36")
   @ValueSource(booleans = {true, false})
-  void a_prepare_without_an_answer_undoes_all_and_stays_nowhere(boolean arrives) throws Exception {
-    a.lose("prepare transaction", arrives);
+  void a_lost_prepare_response_rolls_back_and_leaves_no_prepared_branch(boolean arrives) throws Exception {
+    a.disconnectAt("prepare transaction", arrives);
     Outcome<String> outcome = banks.transfer(10);
     assertThat(outcome).isInstanceOf(Outcome.Undone.class);
     assertThat(banks.prepared()).isZero();
@@ -137,7 +145,7 @@ class KnownWritersTest {
   }
 
   @Test
-  void a_statement_leads_back_to_a_connection_that_cannot_be_ended() throws Exception {
+  void the_connection_of_a_statement_also_rejects_commit() throws Exception {
     try (TwoPhaseTransaction tx = banks.coordinator.begin()) {
       Connection connection = tx.connection(banks.atA);
       try (Statement statement = connection.createStatement()) {

@@ -6,7 +6,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.testcontainers.mariadb.MariaDBContainer;
 
-/** The MariaDB of an image, which the system property {@code quorate.image.mariadb} can name. */
+/**
+ * XA branches on MariaDB in a container. The property {@code quorate.image.mariadb} sets the image.
+ */
 @Tag("containers")
 final class MariaDbImageTest extends InnoDbBranches {
   private static MariaDBContainer mariaDb;
@@ -14,7 +16,7 @@ final class MariaDbImageTest extends InnoDbBranches {
   @BeforeAll
   static void start() {
     mariaDb = new MariaDBContainer(Containers.image("mariadb"));
-    // The driver insists on TLS by default, older images have none: they would never seem ready.
+    // Older images have no TLS, so a readiness check that requires it would never succeed.
     mariaDb.withUrlParam("sslMode", "disable");
     mariaDb.start();
   }

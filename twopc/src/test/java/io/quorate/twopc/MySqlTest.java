@@ -17,7 +17,7 @@ final class MySqlTest extends InnoDbBranches {
   }
 
   @Test
-  void a_user_who_cannot_recover_is_told_which_grant_is_missing() throws SQLException {
+  void a_missing_recovery_privilege_is_reported_with_the_required_grant() throws SQLException {
     MySql server = MySql.shared(MySql.Product.MYSQL);
     server.execute("create user if not exists plain");
     var source =

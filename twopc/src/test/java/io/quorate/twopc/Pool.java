@@ -7,12 +7,16 @@ import io.agroal.api.security.NamePrincipal;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 
-/** The pools that applications use. */
+/**
+ * The connection pool implementations to test against.
+ */
 enum Pool {
   HIKARI,
   AGROAL;
 
-  /** The result is {@link AutoCloseable}. */
+  /**
+   * Creates a pool, which also implements {@link AutoCloseable}.
+   */
   DataSource of(String url, int size) throws SQLException {
     if (this == AGROAL) {
       return AgroalDataSource.from(

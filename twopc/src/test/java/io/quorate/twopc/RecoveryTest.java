@@ -31,7 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is left of transactions whose coordinator, connection or administrator did something. */
+/**
+ * Tests recovery from coordinator restarts, lost connections and manual intervention.
+ */
 @Timeout(300)
 class RecoveryTest {
   @TempDir Path directory;
@@ -43,7 +45,9 @@ class RecoveryTest {
     return opened;
   }
 
-  /** Something happens once it is durable that all commit, and before any has. */
+  /**
+   * Runs {@link #onDecision} after the commit decision is durable and before any branch commits.
+   */
   private TwoPhaseConfig atDecision() {
     return Banks.CONFIG.withRuntime(
         Banks.CONFIG
@@ -77,12 +81,14 @@ class RecoveryTest {
     assertThat(banks.prepared()).isPositive();
   }
 
-  /** What the log does not know is rolled back, what is not ours is not. */
+  /**
+   * Presumed abort applies to this log's branches only; foreign branches are left alone.
+   */
   @Test
   @Tag("trap-4")
   @Tag("trap-33")
   @Tag("trap-39")
-  void a_branch_of_an_earlier_epoch_that_the_log_does_not_know_is_rolled_back() throws Exception {
+  void an_unlogged_branch_of_an_earlier_epoch_is_rolled_back() throws Exception {
     Banks banks = banks(Banks.CONFIG);
     banks.reopen();
     prepare(banks, banks.a, "quorate:bank.1.77:a");
@@ -100,11 +106,11 @@ class RecoveryTest {
   }
 
   /**
-   * A coordinator that was replaced, and does not know it, prepares after the new one has looked.
+   * A fenced coordinator prepares a branch after its successor's first recovery scan.
    */
   @Test
   @Tag("trap-30")
-  void a_late_prepare_of_a_former_coordinator_does_not_stay() throws Exception {
+  void a_late_prepare_by_a_fenced_coordinator_is_rolled_back() throws Exception {
     Banks banks = banks(Banks.CONFIG);
     banks.reopen();
     banks.sweep();
@@ -113,7 +119,6 @@ class RecoveryTest {
     assertThat(banks.prepared()).isZero();
   }
 
-  /** A sweep leaves alone what is being prepared right now. */
   @Test
   @Tag("trap-32")
   void a_sweep_during_a_commit_does_not_touch_it() throws Exception {
@@ -123,7 +128,9 @@ class RecoveryTest {
     assertThat(banks.cents(banks.a) + banks.cents(banks.b)).isEqualTo(200);
   }
 
-  /** Before the log knows of anything. */
+  /**
+   * At this point the log has no record of the transaction.
+   */
   @Test
   @Tag("trap-32")
   void a_sweep_between_two_prepares_does_not_touch_the_first() throws Exception {
@@ -131,7 +138,7 @@ class RecoveryTest {
     TwoPhaseTransaction tx = banks.coordinator.begin();
     Sql.execute(tx.connection(banks.atA), "update account set cents = 1");
     tx.enlist(
-        new Scripted()
+        new ScriptedXaResource()
             .whilePreparing(
                 () -> {
                   assertThat(banks.coordinator.inDoubt().branches())
@@ -167,10 +174,12 @@ class RecoveryTest {
     assertThat(banks.cents(banks.b)).isEqualTo(110);
   }
 
-  /** An administrator rolls back by hand what was to be committed. */
+  /**
+   * An administrator manually rolls back a branch after the commit decision.
+   */
   @Test
   @Tag("trap-41")
-  void what_an_administrator_rolled_back_is_a_hazard_and_not_a_success() throws Exception {
+  void a_manual_rollback_after_the_commit_decision_is_a_hazard() throws Exception {
     Banks banks = banks(atDecision());
     onDecision.set(
         () -> {
@@ -195,7 +204,7 @@ class RecoveryTest {
   /** The connection dies while the only writer commits. */
   @Test
   @Tag("trap-42")
-  void what_became_of_a_single_commit_is_asked_of_the_database() throws Exception {
+  void the_outcome_of_an_interrupted_one_phase_commit_is_looked_up() throws Exception {
     Banks banks = banks(Banks.CONFIG);
     for (boolean committed : new boolean[] {true, false}) {
       Sql.execute(banks.a, "update account set cents = 100");
@@ -205,22 +214,24 @@ class RecoveryTest {
       assertThat(part.branch().hasOnlyRead()).isFalse();
       PostgresBranch branch = (PostgresBranch) part.branch();
       if (committed) {
-        branch.own().commit();
+        branch.rawConnection().commit();
       }
-      branch.own().abort(Runnable::run);
+      branch.rawConnection().abort(Runnable::run);
       Outcome<TxId> outcome = tx.commit();
       assertThat(outcome).isInstanceOf(committed ? Outcome.Done.class : Outcome.Undone.class);
       assertThat(banks.cents(banks.a)).isEqualTo(committed ? 7 : 100);
     }
   }
 
-  /** A participant is unavailable for the rest of the coordinator's life. */
+  /**
+   * A participant becomes unavailable after the decision, until the coordinator is restarted.
+   */
   @Test
   @Tag("trap-5")
   @Tag("trap-34")
   void a_decision_is_delivered_by_the_next_coordinator() throws Exception {
     Banks banks = banks(atDecision().withAnswerWithin(Duration.ofMillis(300)));
-    CountDownLatch back = new CountDownLatch(1);
+    CountDownLatch outageStarted = new CountDownLatch(1);
     String name = Sql.texts(banks.b, "select current_database()").getFirst();
     onDecision.set(
         () -> {
@@ -236,12 +247,13 @@ class RecoveryTest {
           } catch (SQLException e) {
             throw new AssertionError(e);
           }
-          back.countDown();
+          outageStarted.countDown();
         });
     Outcome<String> outcome = banks.transfer(10);
-    back.await();
+    outageStarted.await();
     assertThat(outcome).isInstanceOf(Outcome.Pending.class);
-    // Where preparing took long, its caller was told before the decision.
+    // Query the outcome again: after a slow prepare, the call may have returned before the
+    // decision.
     Outcome<TxId> decided = banks.coordinator.outcome(outcome.id()).orElseThrow();
     assertThat(((Outcome.Pending<TxId>) decided).direction()).isEqualTo(Outcome.Direction.FORWARD);
     onDecision.set(null);
@@ -256,11 +268,13 @@ class RecoveryTest {
         .startsWith(LogRecord.Kind.BEGIN, LogRecord.Kind.DECIDE);
   }
 
-  /** Where the branches decide: a coordinator dies before the decision is on record. */
+  /**
+   * Simulates a coordinator crash between the staging record and the decision record.
+   */
   @ParameterizedTest
   @Tag("trap-4")
   @ValueSource(booleans = {true, false})
-  void what_was_staged_commits_if_all_are_prepared_and_else_none_can_be(boolean all)
+  void a_staged_transaction_commits_in_recovery_only_if_all_branches_are_prepared(boolean all)
       throws Exception {
     Banks banks = banks(Banks.CONFIG);
     TxId tx = new TxId("bank.1.77");
@@ -287,14 +301,16 @@ class RecoveryTest {
     at.setAutoCommit(false);
     Sql.execute(at, "update account set cents = cents + (" + cents + ") where id = 1");
     try (var statement = at.createStatement();
-        var row = statement.executeQuery("select pg_current_xact_id(), " + XactId.LIFE)) {
+        var row = statement.executeQuery("select pg_current_xact_id(), " + XactId.INCARNATION)) {
       row.next();
       return new BranchPlan(
           branch, branch, new XactId(row.getString(1), row.getString(2), "").encode());
     }
   }
 
-  /** Writes what the log holds once all branches are on record. */
+  /**
+   * Writes the log records of a staged transaction, up to and including its staging record.
+   */
   private static <S> void stage(
       TransactionProtocol<S> protocol, TransactionLog log, TxId tx, List<BranchPlan> plans)
       throws Exception {
@@ -308,13 +324,13 @@ class RecoveryTest {
   }
 
   @Test
-  void answered_early_it_commits_after_its_caller_has_heard() throws Exception {
+  void answer_early_returns_done_before_the_branches_commit() throws Exception {
     Banks banks = banks(atDecision().withAnswerEarly(true));
-    CountDownLatch told = new CountDownLatch(1);
+    CountDownLatch callerReturned = new CountDownLatch(1);
     onDecision.set(
         () -> {
           try {
-            told.await();
+            callerReturned.await();
           } catch (InterruptedException e) {
             throw new AssertionError(e);
           }
@@ -323,14 +339,14 @@ class RecoveryTest {
     assertThat(outcome).isInstanceOf(Outcome.Done.class);
     assertThat(banks.prepared()).isEqualTo(2);
     assertThat(banks.cents(banks.a)).isEqualTo(100);
-    told.countDown();
+    callerReturned.countDown();
     await().until(() -> banks.prepared() == 0);
     assertThat(banks.cents(banks.a)).isEqualTo(90);
     assertThat(banks.cents(banks.b)).isEqualTo(110);
   }
 
   @Test
-  void a_participant_that_does_not_answer_is_named() throws Exception {
+  void an_unreachable_participant_is_listed_in_the_in_doubt_report() throws Exception {
     Banks banks = banks(Banks.CONFIG);
     String name = Sql.texts(banks.b, "select current_database()").getFirst();
     Sql.execute(banks.a, "alter database " + name + " allow_connections false");
@@ -340,7 +356,6 @@ class RecoveryTest {
     assertThat(banks.coordinator.inDoubt().silent()).isEmpty();
   }
 
-  /** Names fit where they go. */
   @Test
   @Tag("trap-46")
   void the_longest_names_fit_into_every_id() {

@@ -42,10 +42,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Pools and poolers give one session to many transactions, and one pool to the log too. */
+/**
+ * Tests database sessions that a pool or PgBouncer shares between transactions and with the log.
+ */
 @Timeout(300)
 class SharedSessionTest {
-  @RegisterExtension final Opened opened = new Opened();
+  @RegisterExtension final AutoCloser opened = new AutoCloser();
   @TempDir Path directory;
 
   private static final String SESSION =
@@ -73,19 +75,19 @@ class SharedSessionTest {
 
   @ParameterizedTest
   @CsvSource({"HIKARI", "AGROAL"})
-  void nothing_of_a_transaction_stays_in_its_session(Pool kind) throws Exception {
-    assertNothingStays(kind, Postgres.shared().newDatabase().getURL());
+  void session_state_does_not_leak_from_a_transaction(Pool kind) throws Exception {
+    assertSessionIsRestored(kind, Postgres.shared().newDatabase().getURL());
   }
 
   @Tag("integration")
   @ParameterizedTest
   @CsvSource({"HIKARI", "AGROAL"})
-  void nothing_stays_in_a_session_behind_pgbouncer(Pool kind) throws Exception {
-    assertNothingStays(
+  void session_state_does_not_leak_behind_pgbouncer(Pool kind) throws Exception {
+    assertSessionIsRestored(
         kind, opened.add(PgBouncer.start(directory, Postgres.shared().newDatabase(), 1)).url());
   }
 
-  private void assertNothingStays(Pool kind, String url) throws Exception {
+  private void assertSessionIsRestored(Pool kind, String url) throws Exception {
     DataSource pool = opened.add(kind.of(url, 1));
     Banks banks =
         opened.add(
@@ -132,7 +134,7 @@ class SharedSessionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"schema", "set schema \"tenant\""})
-  void an_xa_connection_is_as_new_for_the_next_transaction(String how) throws Exception {
+  void an_xa_connection_is_reset_for_the_next_transaction(String how) throws Exception {
     JdbcDataSource h2 = new JdbcDataSource();
     h2.setURL("jdbc:h2:mem:tenants" + how.length() + ";DB_CLOSE_DELAY=-1");
     Sql.execute(h2, "create schema \"tenant\"");
@@ -181,7 +183,7 @@ class SharedSessionTest {
   @Tag("integration")
   @ParameterizedTest
   @CsvSource({"never,read committed", "never,serializable", "always,serializable"})
-  void the_log_sets_nothing_for_other_clients_of_a_pooler(String autosave, String isolation)
+  void the_log_leaks_no_settings_to_other_clients_of_a_pooler(String autosave, String isolation)
       throws Exception {
     DataSource pool =
         opened.add(
@@ -198,7 +200,7 @@ class SharedSessionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"read committed", "repeatable read", "serializable"})
-  void a_renewal_does_not_fail_a_joined_decision_and_a_takeover_does(String isolation)
+  void an_append_in_the_callers_transaction_survives_a_lease_renewal_but_not_a_takeover(String isolation)
       throws Exception {
     PGSimpleDataSource database = database(isolation);
     JdbcTransactionLog log = log(database);
@@ -219,7 +221,7 @@ class SharedSessionTest {
   @Tag("integration")
   @ParameterizedTest
   @EnumSource(Pool.class)
-  void transfers_on_one_row_all_end_with_the_log_in_their_pool(Pool kind) throws Exception {
+  void contending_transfers_do_not_deadlock_when_the_log_shares_their_pool(Pool kind) throws Exception {
     Banks banks =
         opened.add(
             new Banks(
@@ -230,10 +232,10 @@ class SharedSessionTest {
     banks.coordinator.close();
     banks.coordinator = opened.add(banks.open(log(banks.a)));
     try (ExecutorService callers = Executors.newFixedThreadPool(6)) {
-      for (var told :
+      for (var result :
           callers.invokeAll(
               Collections.<Callable<Outcome<String>>>nCopies(12, () -> banks.transfer(1)))) {
-        assertThat(told.get()).isInstanceOf(Outcome.Done.class);
+        assertThat(result.get()).isInstanceOf(Outcome.Done.class);
       }
     }
     assertThat(banks.cents(banks.b)).isEqualTo(112);
@@ -241,7 +243,7 @@ class SharedSessionTest {
 
   @ParameterizedTest
   @EnumSource(Pool.class)
-  void a_caller_that_holds_the_last_connection_is_refused_with_the_reason(Pool kind)
+  void an_append_reports_an_exhausted_pool(Pool kind)
       throws Exception {
     DataSource pool = opened.add(kind.of(Postgres.shared().newDatabase().getURL(), 1));
     var log =
@@ -269,7 +271,7 @@ class SharedSessionTest {
 
   @ParameterizedTest
   @EnumSource(Pool.class)
-  void connections_that_cannot_write_leave_the_pool(Pool kind) throws Exception {
+  void read_only_connections_are_evicted_from_the_pool(Pool kind) throws Exception {
     PGSimpleDataSource database = Postgres.shared().newDatabase();
     DataSource pool = opened.add(kind.of(database.getURL(), 2));
     Banks banks =

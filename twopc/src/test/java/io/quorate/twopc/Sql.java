@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 
-/** Statements, in a line. */
+/**
+ * Shortcuts for running SQL statements in tests.
+ */
 public final class Sql {
   private Sql() {}
 

@@ -6,7 +6,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which texts end a transaction. */
+/**
+ * Tests the detection of SQL that would end a transaction.
+ */
 class SqlTextTest {
   @ParameterizedTest
   @ValueSource(
@@ -21,7 +23,7 @@ class SqlTextTest {
         "select $1;commit",
         "create function f() returns int begin atomic select 1; end; commit"
       })
-  void these_end_it_in_postgres(String sql) {
+  void detects_statements_that_end_a_postgres_transaction(String sql) {
     assertThat(new SqlText(sql, SqlDialect.POSTGRESQL).ending()).isNotNull();
   }
 
@@ -40,7 +42,7 @@ class SqlTextTest {
         "create function f() returns int begin atomic select case when true then 1 end; end",
         "select 'open"
       })
-  void these_do_not(String sql) {
+  void accepts_statements_that_only_look_like_transaction_control(String sql) {
     assertThat(new SqlText(sql, SqlDialect.POSTGRESQL).ending()).isNull();
   }
 
@@ -57,7 +59,7 @@ class SqlTextTest {
     "ORACLE,begin p(); end;,false",
     "OTHER,drop table t,false"
   })
-  void each_database_has_its_own(SqlDialect dialect, String sql, boolean ends) {
+  void implicit_commits_depend_on_the_dialect(SqlDialect dialect, String sql, boolean ends) {
     assertThat(new SqlText(sql, dialect).ending() != null).isEqualTo(ends);
   }
 }

@@ -26,13 +26,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What Jakarta Transactions asks of callbacks and of heuristic results. */
+/**
+ * Tests the JTA rules for synchronization callbacks and heuristic outcomes.
+ */
 @Timeout(300)
 class SynchronizationTest {
-  @RegisterExtension final Opened opened = new Opened();
+  @RegisterExtension final AutoCloser opened = new AutoCloser();
   @TempDir Path directory;
 
-  private final Scripted resource = new Scripted();
+  private final ScriptedXaResource resource = new ScriptedXaResource();
   private final List<String> calls = new ArrayList<>();
   private JtaTransactions jta;
   private Transaction tx;
@@ -49,8 +51,10 @@ class SynchronizationTest {
     tx.enlistResource(resource);
   }
 
-  /** What a callback throws becomes an {@link AssertionError}. */
-  private static Synchronization at(Executable before, Executable after) {
+  /**
+   * Creates a synchronization that turns any exception from a callback into an {@link AssertionError}.
+   */
+  private static Synchronization synchronization(Executable before, Executable after) {
     return new Synchronization() {
       @Override
       public void beforeCompletion() {
@@ -69,20 +73,20 @@ class SynchronizationTest {
   }
 
   @Test
-  void an_error_before_rolls_back_and_one_after_stops_no_other_callback() throws Exception {
-    tx.registerSynchronization(at(SynchronizationTest::fail, SynchronizationTest::fail));
-    tx.registerSynchronization(at(() -> {}, () -> calls.add("after")));
+  void a_failing_synchronization_causes_a_rollback_and_the_others_are_still_notified() throws Exception {
+    tx.registerSynchronization(synchronization(SynchronizationTest::fail, SynchronizationTest::fail));
+    tx.registerSynchronization(synchronization(() -> {}, () -> calls.add("after")));
     assertThatThrownBy(jta::commit)
         .isInstanceOf(RollbackException.class)
         .hasCauseInstanceOf(AssertionError.class);
-    assertThat(resource.asked).endsWith("rollback");
+    assertThat(resource.calls).endsWith("rollback");
     assertThat(calls).containsExactly("after");
   }
 
   @Test
-  void one_that_an_interposed_one_registers_is_called() throws Exception {
+  void a_synchronization_registered_by_an_interposed_one_is_called() throws Exception {
     jta.registerInterposedSynchronization(
-        at(() -> tx.registerSynchronization(at(() -> calls.add("late"), () -> {})), () -> {}));
+        synchronization(() -> tx.registerSynchronization(synchronization(() -> calls.add("late"), () -> {})), () -> {}));
     jta.commit();
     assertThat(calls).containsExactly("late");
   }
@@ -90,7 +94,7 @@ class SynchronizationTest {
   @Test
   void after_completion_may_suspend_resume_and_begin() throws Exception {
     tx.registerSynchronization(
-        at(
+        synchronization(
             () -> {},
             () -> {
               Transaction over = requireNonNull(jta.suspend());
@@ -112,8 +116,8 @@ class SynchronizationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void heuristic_rollback_is_told_only_if_all_have_rolled_back(boolean all) throws Exception {
-    tx.enlistResource(new Scripted().fails("commit", XAException.XA_HEURRB));
+  void heuristic_rollback_is_thrown_only_if_all_branches_rolled_back(boolean all) throws Exception {
+    tx.enlistResource(new ScriptedXaResource().fails("commit", XAException.XA_HEURRB));
     if (all) {
       resource.fails("commit", XAException.XA_HEURRB);
     }

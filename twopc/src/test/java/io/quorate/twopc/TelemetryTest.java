@@ -15,11 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a trace shows of a transaction, by a real SDK. */
+/**
+ * Checks the spans of a transaction with the OpenTelemetry SDK.
+ */
 @Timeout(300)
 class TelemetryTest {
   @Test
-  void two_phases_are_a_span_with_a_child_for_each_answer(@TempDir Path directory)
+  void a_transaction_has_one_span_and_one_more_for_each_call(@TempDir Path directory)
       throws Exception {
     InMemorySpanExporter spans = InMemorySpanExporter.create();
     try (OpenTelemetrySdk sdk =

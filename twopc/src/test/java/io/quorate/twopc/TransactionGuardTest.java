@@ -25,10 +25,12 @@ import org.postgresql.jdbc.AutoSave;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.xa.PGXADataSource;
 
-/** An application ends its transaction itself, or ignores an error. */
+/**
+ * Tests applications that commit or roll back a branch directly, or that ignore an SQL error.
+ */
 @Timeout(300)
 class TransactionGuardTest {
-  @RegisterExtension final Opened opened = new Opened();
+  @RegisterExtension final AutoCloser opened = new AutoCloser();
   @TempDir Path directory;
 
   private Banks banks(Participant... more) throws Exception {
@@ -50,7 +52,7 @@ class TransactionGuardTest {
   }
 
   @Test
-  void every_way_to_a_commit_is_refused() throws Exception {
+  void a_direct_commit_is_rejected_through_every_jdbc_object() throws Exception {
     Banks banks = banks();
     List<Use> ways =
         List.of(
@@ -72,19 +74,19 @@ class TransactionGuardTest {
   }
 
   @Test
-  void an_end_on_the_drivers_connection_is_a_hazard_however_the_work_ends() throws Exception {
+  void ending_the_transaction_on_the_unwrapped_connection_is_a_hazard() throws Exception {
     Banks banks = banks();
     assertThat(transfer(banks, c -> c.unwrap(PgConnection.class).rollback()))
         .isInstanceOf(Outcome.Hazard.class);
     for (RuntimeException thrown : List.of(new Refusal("no"), new IllegalStateException("bug"))) {
-      Outcome<String> told =
+      Outcome<String> outcome =
           banks.coordinator.run(
               tx -> {
                 String unused = banks.work(tx, 10);
                 tx.connection(banks.atA).unwrap(PgConnection.class).commit();
                 throw thrown;
               });
-      assertThat(told).isInstanceOf(Outcome.Hazard.class);
+      assertThat(outcome).isInstanceOf(Outcome.Hazard.class);
     }
     assertThat(banks.cents(banks.b)).isEqualTo(100);
     assertThat(transfer(banks, c -> c.unwrap(PgConnection.class).getCopyAPI()))
@@ -97,7 +99,7 @@ class TransactionGuardTest {
   }
 
   @Test
-  void an_ignored_error_undoes_all_although_the_driver_has_a_savepoint() throws Exception {
+  void an_ignored_error_rolls_back_even_with_autosave() throws Exception {
     Banks banks = banks();
     assertThat(transfer(banks, TransactionGuardTest::fail)).isInstanceOf(Outcome.Undone.class);
     assertThat(
@@ -121,7 +123,7 @@ class TransactionGuardTest {
   }
 
   @Test
-  void own_savepoints_and_errors_of_the_driver_alone_leave_it_valid() throws Exception {
+  void a_transaction_commits_after_a_savepoint_rollback_or_a_client_side_error() throws Exception {
     Banks banks = banks();
     List<Use> ways =
         List.of(
@@ -145,7 +147,7 @@ class TransactionGuardTest {
   }
 
   @Test
-  void a_statement_that_outlives_its_transaction_runs_no_more() throws Exception {
+  void a_statement_is_rejected_after_its_transaction_has_ended() throws Exception {
     Banks banks = banks();
     List<Statement> kept = new ArrayList<>();
     assertThat(transfer(banks, c -> kept.add(c.createStatement())))
@@ -192,7 +194,7 @@ class TransactionGuardTest {
   }
 
   @Test
-  void the_drivers_own_xa_resource_does_not_commit_the_rest_after_an_ignored_error()
+  void an_ignored_error_on_a_postgres_xa_resource_rolls_back_all_branches()
       throws Exception {
     Banks banks = banks();
     XAConnection xa = xaConnection(banks);
@@ -207,7 +209,7 @@ class TransactionGuardTest {
   }
 
   @Test
-  void the_drivers_own_xa_resource_alone_is_done_only_if_it_has_committed() throws Exception {
+  void a_single_postgres_xa_resource_reports_done_only_if_it_committed() throws Exception {
     Banks banks = banks();
     XAConnection xa = xaConnection(banks);
     Connection connection = xa.getConnection();

@@ -13,7 +13,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The chapter's examples, compiled and run. */
+/** The examples from the module's README. */
 final class TransferExample {
   private TransferExample() {}
 

@@ -10,11 +10,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the chapter shows runs. */
+/**
+ * Runs the examples from the module's README.
+ */
 @Timeout(300)
 class TransferExampleTest {
   @Test
-  void the_chapters_examples_move_money(@TempDir Path directory) throws Exception {
+  void the_readme_examples_move_money(@TempDir Path directory) throws Exception {
     DataSource savings = Postgres.shared().newDatabase();
     DataSource checking = Postgres.shared().newDatabase();
     for (DataSource each : new DataSource[] {savings, checking}) {

@@ -7,15 +7,16 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 
 /**
- * A process that moves money until it is killed, and prints what became of each transfer: {@code
- * LOG URL URL EARLY}.
+ * A process that runs transfers until it is killed, and prints the outcome of each. Its arguments are the log directory, the two JDBC URLs and the value of {@code answerEarly}.
  */
 final class TransferProcess {
   private static final int THREADS = 4;
 
   private TransferProcess() {}
 
-  /** Never returns. */
+  /**
+   * Starts the transfer threads, which never stop.
+   */
   public static void main(String[] args) throws Exception {
     Participant a = Participant.postgres("a", Pools.of(args[1]));
     Participant b = Participant.postgres("b", Pools.of(args[2]));

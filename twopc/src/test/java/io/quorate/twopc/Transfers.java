@@ -16,7 +16,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 
-/** Money that moves between two databases while things die, and what must hold afterwards. */
+/**
+ * The workload and invariants of the crash tests: random transfers between two databases.
+ */
 final class Transfers {
   static final int ACCOUNTS = 16;
   static final TwoPhaseConfig CONFIG =
@@ -43,7 +45,9 @@ final class Transfers {
         "create table moved (tx varchar(64) primary key)");
   }
 
-  /** One transfer, and a row in each database that says so. */
+  /**
+   * Runs one random transfer, and records its transaction ID in both databases.
+   */
   Outcome<TxId> move() throws SQLException {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     int from = random.nextInt(ACCOUNTS) + 1;
@@ -65,7 +69,9 @@ final class Transfers {
     Sql.execute(connection, "insert into moved values ('" + tx.id() + "')");
   }
 
-  /** Sweeps until nothing is under way and nothing is prepared. */
+  /**
+   * Runs recovery until no transaction is unfinished and no branch of this log is prepared.
+   */
   static void settle(TwoPhaseCoordinator coordinator, AtomicLong nanos) {
     await()
         .pollInterval(Duration.ofMillis(10))
@@ -73,7 +79,7 @@ final class Transfers {
         .until(
             () -> {
               nanos.addAndGet(CONFIG.sweepEvery().toNanos());
-              coordinator.look();
+              coordinator.runMaintenance();
               InDoubt left = coordinator.inDoubt();
               return coordinator.operator().unfinished(1).isEmpty()
                   && left.silent().isEmpty()
@@ -82,8 +88,7 @@ final class Transfers {
   }
 
   /**
-   * Both databases tell of the same transfers, no money came or went, and what callers were told is
-   * what happened.
+   * Checks that both databases recorded the same transfers, that the total balance is unchanged, and that the outcomes reported to callers match the data.
    */
   static void check(DataSource a, DataSource b, Queue<String> done, Queue<String> undone)
       throws SQLException {
@@ -91,8 +96,8 @@ final class Transfers {
     assertThat(new TreeSet<>(Sql.texts(b, "select tx from moved"))).isEqualTo(moved);
     String sum = "select sum(cents) from account";
     assertThat(Sql.number(a, sum) + Sql.number(b, sum)).isEqualTo(2L * ACCOUNTS * 1000);
-    assertThat(moved).as("told that they are done").containsAll(done);
-    assertThat(Collections.disjoint(moved, undone)).as("told that they are undone").isTrue();
+    assertThat(moved).as("reported as done").containsAll(done);
+    assertThat(Collections.disjoint(moved, undone)).as("reported as undone").isTrue();
     String prepared = "select count(*) from pg_prepared_xacts where database = current_database()";
     assertThat(Sql.number(a, prepared) + Sql.number(b, prepared)).isZero();
   }

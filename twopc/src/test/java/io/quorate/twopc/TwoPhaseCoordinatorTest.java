@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Transactions over two PostgreSQL databases, while nothing dies. */
+/**
+ * Tests transactions across two PostgreSQL databases, without crashes.
+ */
 @Timeout(300)
 class TwoPhaseCoordinatorTest {
   @TempDir Path directory;
@@ -37,7 +39,7 @@ class TwoPhaseCoordinatorTest {
   }
 
   @Test
-  void both_commit_and_the_decision_is_the_one_forced_record() throws Exception {
+  void both_databases_commit_and_the_decision_is_fsynced() throws Exception {
     Outcome<String> outcome = banks.transfer(30);
 
     assertThat(outcome).isInstanceOf(Outcome.Done.class);
@@ -53,7 +55,7 @@ class TwoPhaseCoordinatorTest {
 
   @Test
   @Tag("trap-35")
-  void a_failure_that_the_application_swallows_undoes_all() throws Exception {
+  void a_swallowed_sql_error_rolls_back_all_branches() throws Exception {
     Outcome<String> outcome =
         banks.coordinator.run(
             tx -> {
@@ -69,15 +71,17 @@ class TwoPhaseCoordinatorTest {
     assertThat(banks.cents(banks.b)).isEqualTo(100);
   }
 
-  /** In the last moment. */
+  /**
+   * The statement fails after the read-only check and bypasses the connection proxy.
+   */
   @Test
   @Tag("trap-35")
-  void prepare_itself_notices_that_there_is_nothing_left_to_prepare() throws Exception {
+  void prepare_votes_no_for_an_aborted_transaction() throws Exception {
     try (TwoPhaseTransaction tx = banks.coordinator.begin()) {
       Sql.execute(tx.connection(banks.atA), "update account set cents = 1");
       PostgresBranch branch = (PostgresBranch) tx.parts()[0].branch();
       assertThat(branch.hasOnlyRead()).isFalse();
-      assertThatThrownBy(() -> Sql.execute(branch.own(), "select 1/0"))
+      assertThatThrownBy(() -> Sql.execute(branch.rawConnection(), "select 1/0"))
           .isInstanceOf(SQLException.class);
       assertThat(branch.prepare()).isInstanceOf(Verdict.No.class);
     }
@@ -86,7 +90,7 @@ class TwoPhaseCoordinatorTest {
 
   @Test
   @Tag("trap-40")
-  void what_fails_only_when_it_is_prepared_undoes_all() throws Exception {
+  void a_deferred_constraint_violation_rolls_back_all_branches() throws Exception {
     Sql.execute(
         banks.b,
         "alter table account add parent int references account deferrable initially deferred");
@@ -104,7 +108,7 @@ class TwoPhaseCoordinatorTest {
 
   @Test
   @Tag("trap-43")
-  void who_has_only_read_is_let_go_and_one_writer_needs_no_log() throws Exception {
+  void a_transaction_with_at_most_one_writer_is_not_logged() throws Exception {
     Outcome<Long> read =
         banks.coordinator.run(
             tx ->
@@ -125,7 +129,7 @@ class TwoPhaseCoordinatorTest {
   }
 
   @Test
-  void a_refusal_is_an_outcome_and_any_other_exception_comes_back() throws Exception {
+  void a_refusal_returns_undone_and_other_exceptions_propagate() throws Exception {
     Outcome<String> refused =
         banks.coordinator.run(
             tx -> {
@@ -141,7 +145,7 @@ class TwoPhaseCoordinatorTest {
   }
 
   @Test
-  void its_connections_cannot_be_ended_by_the_application() throws Exception {
+  void the_application_cannot_commit_or_close_an_enlisted_connection() throws Exception {
     try (TwoPhaseTransaction tx = banks.coordinator.begin()) {
       Connection connection = tx.connection(banks.atA);
       connection.close();
@@ -157,14 +161,13 @@ class TwoPhaseCoordinatorTest {
     }
   }
 
-  /** At the coordinator's face. */
   @Test
   @Tag("trap-20")
-  void out_of_time_it_is_rolled_back_and_says_so() throws Exception {
+  void a_timed_out_transaction_rolls_back_and_reports_the_reason() throws Exception {
     TwoPhaseTransaction tx = banks.coordinator.begin(Duration.ofSeconds(5));
     String unused = banks.work(tx, 10);
     banks.nanos.addAndGet(Duration.ofSeconds(6).toNanos());
-    banks.coordinator.look();
+    banks.coordinator.runMaintenance();
 
     assertThat(tx.isRollbackOnly()).isTrue();
     assertThat(tx.commit()).isEqualTo(new Outcome.Undone<TxId>(tx.id(), "out of time"));
@@ -173,7 +176,7 @@ class TwoPhaseCoordinatorTest {
 
   @Test
   @Tag("trap-48")
-  void an_interrupt_is_kept_for_after_the_commit() throws Exception {
+  void commit_succeeds_on_an_interrupted_thread_and_preserves_the_interrupt() throws Exception {
     var thread =
         Thread.ofVirtual()
             .unstarted(

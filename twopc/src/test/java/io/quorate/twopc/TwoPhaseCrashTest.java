@@ -16,7 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** The very protocol of the coordinator dies at every append and every message. */
+/**
+ * Simulates faults at every log append and every message of the two-phase commit protocol.
+ */
 @Verifies({
   "INV-tx-A",
   "INV-tx-B",
@@ -42,7 +44,7 @@ class TwoPhaseCrashTest {
     Opening opening = early ? Opening.staged(plans) : new Opening(null, plans, true);
     CrashReport report =
         CrashPoints.of(
-                Commitment.protocol(Ending.PROTOCOL, Registration.LAZY, branches), opening.encode())
+                Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, branches), opening.encode())
             .inquiring()
             .exhaust();
     System.out.println(report);

@@ -38,15 +38,15 @@ class TwoPhaseReplicasTest {
           .withAnswerWithin(LONG)
           .withTimeout(LONG);
 
-  @RegisterExtension final Opened opened = new Opened();
+  @RegisterExtension final AutoCloser opened = new AutoCloser();
   private final CompletableFuture<Void> resumed = new CompletableFuture<>();
   private Banks banks;
-  private Tapped second;
+  private SqlInterceptor second;
   private DataSource storage;
 
   @BeforeEach
   void createBanks(@TempDir Path directory) throws Exception {
-    second = new Tapped(Postgres.shared().newDatabase());
+    second = new SqlInterceptor(Postgres.shared().newDatabase());
     banks =
         opened.add(
             new Banks(directory, CONFIG, Postgres.shared().newDatabase(), second.dataSource()));
@@ -61,13 +61,15 @@ class TwoPhaseReplicasTest {
         TwoPhaseCoordinator.share(log, CONFIG, banks.nanos::get, banks.atA, banks.atB));
   }
 
-  /** Starts a transfer, and returns when it is about to send these words to the second bank. */
-  private Future<Outcome<String>> transferUntil(String words, TwoPhaseCoordinator on)
+  /**
+   * Starts a transfer, and pauses it before it sends SQL containing {@code fragment} to bank b.
+   */
+  private Future<Outcome<String>> transferUntil(String fragment, TwoPhaseCoordinator on)
       throws Exception {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     second.watch(
         sql -> {
-          if (sql.toLowerCase(Locale.ROOT).contains(words) && reached.complete(null)) {
+          if (sql.toLowerCase(Locale.ROOT).contains(fragment) && reached.complete(null)) {
             resumed.join();
           }
         });
@@ -79,7 +81,7 @@ class TwoPhaseReplicasTest {
 
   private void sweep(TwoPhaseCoordinator on) {
     banks.nanos.addAndGet(CONFIG.sweepEvery().toNanos());
-    on.look();
+    on.runMaintenance();
   }
 
   private void removeOldestMember() throws SQLException {
@@ -161,8 +163,8 @@ class TwoPhaseReplicasTest {
   @Test
   void a_parked_transaction_stays_with_the_replica_that_has_its_resources() throws Exception {
     TwoPhaseTransaction tx = replica().begin();
-    tx.enlist(new Scripted());
-    tx.enlist(new Scripted().fails("commit", XAException.XA_HEURRB));
+    tx.enlist(new ScriptedXaResource());
+    tx.enlist(new ScriptedXaResource().fails("commit", XAException.XA_HEURRB));
     assertThat(tx.commit()).isInstanceOf(Outcome.Hazard.class);
     Operator other = replica().operator();
     String branch = other.show(tx.id()).orElseThrow().standing().branches().getLast().name();
@@ -203,7 +205,7 @@ class TwoPhaseReplicasTest {
     await().until(() -> replica.operator().unfinished(1).isEmpty());
     long member = Sql.number(storage, "select number from tx_member");
 
-    // The join is lost, so the counter would issue the same member number again.
+    // Simulate a restore from before the replica joined, which would reissue its member number.
     Sql.execute(
         storage, "update tx_epoch set number = " + (member - 1) + "; delete from tx_member");
     await()

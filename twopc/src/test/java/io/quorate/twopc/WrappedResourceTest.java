@@ -34,7 +34,7 @@ import org.postgresql.xa.PGXADataSource;
 /** A pool enlists PostgreSQL's XA resource behind a wrapper, and the application ignores errors. */
 @Timeout(300)
 class WrappedResourceTest {
-  @RegisterExtension final Opened opened = new Opened();
+  @RegisterExtension final AutoCloser opened = new AutoCloser();
   @TempDir Path directory;
 
   private Banks banks;
@@ -70,7 +70,7 @@ class WrappedResourceTest {
 
   @ParameterizedTest
   @CsvSource({"NEVER,true", "NEVER,false", "ALWAYS,true", "ALWAYS,false"})
-  void behind_agroal_an_ignored_error_undoes_all(AutoSave autosave, boolean isAlone)
+  void an_ignored_error_rolls_back_when_agroal_wraps_the_resource(AutoSave autosave, boolean isAlone)
       throws Exception {
     JtaTransactions jta = JtaTransactions.of(banks.coordinator);
     DataSource pool = agroal(jta, "autosave=" + autosave.value());
@@ -101,7 +101,7 @@ class WrappedResourceTest {
   }
 
   @Test
-  void behind_two_proxies_an_error_after_enlisting_again_undoes_all() throws Exception {
+  void an_ignored_error_rolls_back_after_a_proxied_resource_is_enlisted_again() throws Exception {
     PGXADataSource source = new PGXADataSource();
     source.setURL(url);
     source.setUser("postgres");

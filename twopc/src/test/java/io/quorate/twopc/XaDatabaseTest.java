@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** H2 by XA, beside PostgreSQL by its own words. */
+/**
+ * Tests transactions across H2, through XA, and PostgreSQL, through PREPARE TRANSACTION.
+ */
 @Timeout(300)
 class XaDatabaseTest {
   @TempDir Path directory;
@@ -48,7 +50,7 @@ class XaDatabaseTest {
   void close() throws Exception {
     coordinator.close();
     log.close();
-    // The usual shutdown fails now and then by an assertion of H2's own, its issue 3764.
+    // A normal shutdown occasionally fails with an internal assertion error in H2.
     Sql.execute(h2, "shutdown immediately");
   }
 
@@ -64,7 +66,7 @@ class XaDatabaseTest {
   }
 
   @Test
-  void both_kinds_commit_and_roll_back_together() throws Exception {
+  void xa_and_native_branches_commit_and_roll_back_together() throws Exception {
     for (int i = 1; i <= 3; i++) {
       int id = i;
       assertThat(coordinator.run(tx -> insert(tx, id))).isInstanceOf(Outcome.Done.class);

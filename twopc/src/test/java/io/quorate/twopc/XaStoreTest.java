@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Databases that speak XA, when their connections break and when they are away. */
+/**
+ * Tests XA participants with broken connections and outages.
+ */
 @Timeout(300)
 @Tag("repeat")
 class XaStoreTest {
@@ -43,9 +45,11 @@ class XaStoreTest {
   private TransactionLog log;
   private TwoPhaseCoordinator coordinator;
 
-  /** A database of which only the answers to a transaction manager are there. */
+  /**
+   * A fake database that implements only the calls that a transaction manager makes.
+   */
   private static final class Database {
-    final Scripted resource = new Scripted();
+    final ScriptedXaResource resource = new ScriptedXaResource();
     final AtomicBoolean broken = new AtomicBoolean();
     final AtomicInteger open = new AtomicInteger();
 
@@ -53,7 +57,7 @@ class XaStoreTest {
       return proxy(
           XADataSource.class,
           (self, method, arguments) -> {
-            Scripted unused = answering();
+            ScriptedXaResource unused = requireAvailable();
             open.incrementAndGet();
             return connection();
           });
@@ -65,15 +69,15 @@ class XaStoreTest {
           XAConnection.class,
           (self, method, arguments) ->
               switch (method.getName()) {
-                case "getXAResource" -> answering();
+                case "getXAResource" -> requireAvailable();
                 case "getConnection" -> handle();
                 case "close" -> closed.getAndSet(true) ? null : ended();
                 default -> null;
               });
     }
 
-    private Scripted answering() throws SQLException {
-      if (resource.away) {
+    private ScriptedXaResource requireAvailable() throws SQLException {
+      if (resource.unavailable) {
         throw new SQLException("nobody answers", "08006");
       }
       return resource;
@@ -139,40 +143,42 @@ class XaStoreTest {
     two.broken.set(true);
     assertThat(run()).isInstanceOf(Outcome.Done.class);
     assertThat(two.resource.prepared).isEmpty();
-    assertThat(two.resource.asked).endsWith("commit", "recover", "commit");
+    assertThat(two.resource.calls).endsWith("commit", "recover", "commit");
     assertThat(two.open).as("connections, without the broken one").hasValue(1);
   }
 
   @Test
-  void a_database_that_is_away_gets_the_decision_from_the_next_coordinator() throws Exception {
+  void an_unavailable_database_receives_the_decision_from_the_next_coordinator() throws Exception {
     close();
     open(Banks.CONFIG.withAnswerWithin(Duration.ofMillis(300)));
-    two.resource.whilePreparing(() -> two.resource.away = true);
-    Outcome<String> told = run();
-    assertThat(told).isInstanceOf(Outcome.Pending.class);
-    await().until(() -> direction(told.id()) != Outcome.Direction.UNDECIDED);
+    two.resource.whilePreparing(() -> two.resource.unavailable = true);
+    Outcome<String> result = run();
+    assertThat(result).isInstanceOf(Outcome.Pending.class);
+    await().until(() -> direction(result.id()) != Outcome.Direction.UNDECIDED);
     assertThat(coordinator.inDoubt().silent()).containsOnlyKeys("two");
     assertThat(two.open).as("connections that are not the branch's own").hasValueLessThan(2);
 
     close();
-    two.resource.away = false;
+    two.resource.unavailable = false;
     open();
-    await().until(() -> coordinator.outcome(told.id()).orElseThrow() instanceof Outcome.Done);
+    await().until(() -> coordinator.outcome(result.id()).orElseThrow() instanceof Outcome.Done);
     assertThat(two.resource.prepared).isEmpty();
-    assertThat(two.resource.asked).endsWith("commit");
+    assertThat(two.resource.calls).endsWith("commit");
   }
 
-  /** Its caller was told that nobody knows, and nobody but the coordinator cares any more. */
+  /**
+   * The caller has received {@code Pending}, so background recovery must abort the transaction.
+   */
   @Test
-  void what_hangs_while_it_is_prepared_is_undone_when_its_caller_has_gone() throws Exception {
+  void a_hanging_prepare_is_rolled_back_after_the_caller_stops_waiting() throws Exception {
     close();
     open(Banks.CONFIG.withAnswerWithin(Duration.ofMillis(300)));
-    CountDownLatch answers = new CountDownLatch(1);
+    CountDownLatch resume = new CountDownLatch(1);
     CountDownLatch preparing = new CountDownLatch(1);
     two.resource.whilePreparing(
         () -> {
           preparing.countDown();
-          blockOn(answers);
+          blockOn(resume);
         });
     TxId tx = run().id();
     preparing.await();
@@ -181,10 +187,10 @@ class XaStoreTest {
     await()
         .until(
             () -> {
-              coordinator.look();
+              coordinator.runMaintenance();
               return direction(tx) != Outcome.Direction.UNDECIDED;
             });
-    answers.countDown();
+    resume.countDown();
     await().until(() -> direction(tx) == null);
     assertThat(coordinator.outcome(tx)).containsInstanceOf(Outcome.Undone.class);
     assertThat(one.resource.prepared).isEmpty();
@@ -199,7 +205,9 @@ class XaStoreTest {
     }
   }
 
-  /** Where a transaction goes that has not ended. */
+  /**
+   * Returns the direction of a pending transaction, or {@code null} if it is not pending.
+   */
   private Outcome.@Nullable Direction direction(TxId tx) {
     return coordinator.outcome(tx).orElseThrow() instanceof Outcome.Pending<?> pending
         ? pending.direction()
@@ -218,8 +226,8 @@ class XaStoreTest {
   }
 
   @Test
-  void what_others_prepared_is_named_as_the_database_names_it() {
-    one.resource.prepared.add(new Stranger());
+  void a_foreign_branch_is_listed_with_its_raw_xid() {
+    one.resource.prepared.add(new ForeignXid());
     assertThat(coordinator.inDoubt().branches())
         .singleElement()
         .satisfies(
@@ -229,7 +237,7 @@ class XaStoreTest {
             });
   }
 
-  private record Stranger() implements Xid {
+  private record ForeignXid() implements Xid {
     @Override
     public int getFormatId() {
       return 7;
@@ -247,11 +255,11 @@ class XaStoreTest {
   }
 
   @Test
-  void what_xa_cannot_tell_is_not_guessed() {
+  void outcomes_that_xa_cannot_determine_are_unknown() {
     BranchId id = new BranchId(new TxId("bank.1.1"), "one");
-    one.resource.away = true;
+    one.resource.unavailable = true;
     assertThat(atOne.store().finish(id, true, new byte[0], 5)).isInstanceOf(Verdict.Unknown.class);
     assertThat(atOne.store().readBack(new byte[0])).isInstanceOf(Verdict.Unknown.class);
-    assertThat(atOne.store().prove(id, new byte[0])).isInstanceOf(Verdict.Unknown.class);
+    assertThat(atOne.store().recoverVote(id, new byte[0])).isInstanceOf(Verdict.Unknown.class);
   }
 }

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that fails gives the numbers it had not fsynced to others. */
+/**
+ * Tests outcome lookups after a restart, a failover, or a crash that makes PostgreSQL reuse IDs.
+ */
 @Timeout(300)
 class XactIdTest {
   private static final BranchId BRANCH = new BranchId(new TxId("bank.1.zx"), "b");
@@ -28,7 +30,7 @@ class XactIdTest {
     try (Statement statement = connection.createStatement();
         ResultSet row =
             statement.executeQuery(
-                "select pg_current_xact_id(), " + XactId.LIFE + ", " + ServerIdentity.START)) {
+                "select pg_current_xact_id(), " + XactId.INCARNATION + ", " + ServerIdentity.START)) {
       row.next();
       return new XactId(
           row.getString(1),
@@ -37,8 +39,10 @@ class XactIdTest {
     }
   }
 
-  /** Gives out numbers until this one is a stranger's; false if the server had fsynced it. */
-  private static boolean isGivenAgain(DataSource database, XactId ours) throws SQLException {
+  /**
+   * Commits an unrelated transaction under the given ID. Returns false if the ID was not reused.
+   */
+  private static boolean tryReuseId(DataSource database, XactId ours) throws SQLException {
     try (Connection connection = database.getConnection()) {
       XactId next = number(connection);
       while (Long.parseLong(next.number()) < Long.parseLong(ours.number())) {
@@ -53,21 +57,21 @@ class XactIdTest {
 
   @Tag("integration")
   @Test
-  void what_a_stranger_did_under_the_same_number_is_not_taken_for_ours(@TempDir Path directory)
+  void a_commit_under_a_reused_id_is_not_mistaken_for_ours(@TempDir Path directory)
       throws Exception {
     try (Postgres server = Postgres.start(directory)) {
       DataSource database = server.dataSource();
       PostgresStore store = new PostgresStore(database);
       XactId ours;
       do {
-        // The server now and then notes by itself how far the numbers are: then once more.
+        // Repeat if the server happened to persist its ID counter before the crash.
         try (Connection connection = database.getConnection()) {
           ours = number(connection);
           server.crashAndRestart();
         }
         assertThat(store.readBack(ours.encode())).isInstanceOf(Verdict.No.class);
         assertThat(store.finish(BRANCH, false, ours.encode(), 1)).isInstanceOf(Verdict.Ok.class);
-      } while (!isGivenAgain(database, ours));
+      } while (!tryReuseId(database, ours));
 
       assertThat(Sql.texts(database, "select pg_xact_status('" + ours.number() + "'::xid8)"))
           .containsExactly("committed");
@@ -77,7 +81,7 @@ class XactIdTest {
   }
 
   @Test
-  void a_clean_restart_forgets_nothing(@TempDir Path directory) throws Exception {
+  void a_transaction_id_stays_valid_after_a_clean_restart(@TempDir Path directory) throws Exception {
     XactId ours;
     int port;
     try (Postgres server = Postgres.start(directory);
@@ -94,7 +98,7 @@ class XactIdTest {
   }
 
   @Test
-  void a_standby_at_the_same_address_says_nothing_and_is_another_server_once_promoted(
+  void a_standby_is_not_trusted_and_counts_as_another_server_after_promotion(
       @TempDir Path directory) throws Exception {
     XactId ours;
     int port;

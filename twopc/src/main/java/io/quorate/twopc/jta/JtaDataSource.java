@@ -38,7 +38,7 @@ final class JtaDataSource implements DataSource {
 
   @Override
   public void setLogWriter(@Nullable PrintWriter out) {
-    // Nothing is written there.
+    // Ignored: this data source does not use a log writer.
   }
 
   @Override

@@ -26,11 +26,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One transaction, for one thread at a time. */
+/**
+ * Adapts a {@link TwoPhaseTransaction} to JTA. Only one thread at a time may use it.
+ */
 final class JtaTransaction implements Transaction {
   private static final Logger LOGGER = LoggerFactory.getLogger(JtaTransactions.class);
 
-  private static final Pattern NOTHING_LEFT =
+  private static final Pattern NOTHING_COMMITTED =
       Pattern.compile("\\S+ (NOTHING|[A-Z_: ]*it (has|was) rolled back)");
 
   private final TwoPhaseTransaction tx;
@@ -57,7 +59,9 @@ final class JtaTransaction implements Transaction {
     this.outer = before != null && before.completing ? before : null;
   }
 
-  /** What the thread has when this one is over. */
+  /**
+   * Returns the transaction to associate with the thread after this one ends, if any.
+   */
   @Nullable JtaTransaction successor() {
     return outer != null && outer.completing ? outer : null;
   }
@@ -168,7 +172,7 @@ final class JtaTransaction implements Transaction {
       ended(Status.STATUS_ROLLEDBACK);
       throw caused(new RollbackException(text(outcome)), cause);
     } else if (outcome instanceof Outcome.Hazard<TxId> hazard
-        && hazard.facts().stream().allMatch(JtaTransaction::leavesNothing)) {
+        && hazard.facts().stream().allMatch(JtaTransaction::committedNothing)) {
       ended(Status.STATUS_ROLLEDBACK);
       JtaTransaction.<RuntimeException>throwUndeclared(
           new HeuristicRollbackException(text(outcome)));
@@ -181,16 +185,17 @@ final class JtaTransaction implements Transaction {
     }
   }
 
-  /** Whether a fact of a hazard is about a branch that was rolled back or has only read. */
-  private static boolean leavesNothing(String fact) {
-    return NOTHING_LEFT.matcher(fact).lookingAt();
+  /**
+   * Returns whether an entry of a hazard describes a rolled-back or read-only branch.
+   */
+  private static boolean committedNothing(String fact) {
+    return NOTHING_COMMITTED.matcher(fact).lookingAt();
   }
 
   /**
-   * The interfaces declare it; {@link JtaTransactions#commit} cannot, or its callers would not
-   * compile.
+   * Throws a checked exception without declaring it. The JTA interfaces declare {@code HeuristicRollbackException}, but adding it to {@link JtaTransactions#commit} would break source compatibility.
    */
-  @SuppressWarnings("unchecked") // Erasure is the purpose.
+  @SuppressWarnings("unchecked") // The erased cast bypasses the compiler's exception check.
   private static <T extends Exception> void throwUndeclared(Exception thrown) throws T {
     throw (T) thrown;
   }
@@ -212,7 +217,7 @@ final class JtaTransaction implements Transaction {
    */
   private @Nullable Throwable beforeCompletion() {
     try {
-      // By index: each may register more, of either kind.
+      // Iterate by index, because a callback may register more synchronizations of either kind.
       int plain = 0;
       int last = 0;
       while (!tx.isRollbackOnly() && plain + last < synchronizations.size() + interposed.size()) {
@@ -229,18 +234,18 @@ final class JtaTransaction implements Transaction {
     }
   }
 
-  private void ended(int as) {
-    status = as;
+  private void ended(int finalStatus) {
+    status = finalStatus;
     completing = true;
-    tell(interposed, as);
-    tell(synchronizations, as);
+    notifyAfterCompletion(interposed, finalStatus);
+    notifyAfterCompletion(synchronizations, finalStatus);
     completing = false;
   }
 
-  private void tell(List<Synchronization> all, int as) {
+  private void notifyAfterCompletion(List<Synchronization> all, int finalStatus) {
     for (Synchronization each : all) {
       try {
-        each.afterCompletion(as);
+        each.afterCompletion(finalStatus);
       } catch (Throwable failed) {
         LOGGER.warn("synchronization failed after the end tx={}", tx.id(), failed);
       }

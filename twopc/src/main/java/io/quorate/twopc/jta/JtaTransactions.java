@@ -45,16 +45,20 @@ public final class JtaTransactions
 
   private static final int SECONDS_MAX = 86_400;
 
-  /** What belongs to a thread. */
-  private static final class Here {
+  /**
+   * The current transaction and timeout of one thread.
+   */
+  private static final class ThreadState {
     private @Nullable JtaTransaction tx;
     private @Nullable Duration timeout;
   }
 
   private final TwoPhaseCoordinator coordinator;
 
-  /** The specification binds a transaction to a thread, not to a reference. */
-  private final ThreadLocal<Here> here = ThreadLocal.withInitial(Here::new);
+  /**
+   * Thread-local, because JTA associates each transaction with a thread.
+   */
+  private final ThreadLocal<ThreadState> threadState = ThreadLocal.withInitial(ThreadState::new);
 
   private JtaTransactions(TwoPhaseCoordinator coordinator) {
     this.coordinator = coordinator;
@@ -76,14 +80,16 @@ public final class JtaTransactions
     return new JtaDataSource(this, requireNonNull(participant, "participant"));
   }
 
-  /** The transaction of this thread that has not ended. */
+  /**
+   * Returns the current thread's transaction, or {@code null} if it has none or it has ended.
+   */
   @Nullable JtaTransaction open() {
-    JtaTransaction tx = here.get().tx;
+    JtaTransaction tx = threadState.get().tx;
     return tx == null || tx.isOver() ? null : tx;
   }
 
   private JtaTransaction require() {
-    JtaTransaction tx = here.get().tx;
+    JtaTransaction tx = threadState.get().tx;
     if (tx == null) {
       throw new IllegalStateException("this thread has no transaction (expected: begin first)");
     }
@@ -96,14 +102,14 @@ public final class JtaTransactions
       throw new NotSupportedException(
           "this thread has a transaction already (expected: none; nesting is not supported)");
     }
-    Here mine = here.get();
+    ThreadState state = threadState.get();
     TwoPhaseTransaction tx;
     try {
-      tx = mine.timeout == null ? coordinator.begin() : coordinator.begin(mine.timeout);
+      tx = state.timeout == null ? coordinator.begin() : coordinator.begin(state.timeout);
     } catch (IllegalStateException stopped) {
       throw JtaTransaction.failure(String.valueOf(stopped.getMessage()), stopped);
     }
-    mine.tx = new JtaTransaction(tx, mine.tx);
+    state.tx = new JtaTransaction(tx, state.tx);
   }
 
   @Override
@@ -126,10 +132,12 @@ public final class JtaTransactions
     }
   }
 
-  /** A transaction that a synchronization has begun and not ended stays with the thread. */
+  /**
+   * Dissociates an ended transaction from the thread. If a synchronization has begun another one and left it open, that one stays associated.
+   */
   private void dissociate(JtaTransaction ended) {
-    if (ended.equals(here.get().tx) || open() == null) {
-      here.get().tx = ended.successor();
+    if (ended.equals(threadState.get().tx) || open() == null) {
+      threadState.get().tx = ended.successor();
     }
   }
 
@@ -140,7 +148,7 @@ public final class JtaTransactions
 
   @Override
   public int getStatus() {
-    JtaTransaction tx = here.get().tx;
+    JtaTransaction tx = threadState.get().tx;
     return tx == null ? Status.STATUS_NO_TRANSACTION : tx.getStatus();
   }
 
@@ -155,19 +163,19 @@ public final class JtaTransactions
     if (seconds < 0 || seconds > SECONDS_MAX) {
       throw new SystemException("seconds: " + seconds + " (expected: 0.." + SECONDS_MAX + ")");
     }
-    here.get().timeout = seconds == 0 ? null : Duration.ofSeconds(seconds);
+    threadState.get().timeout = seconds == 0 ? null : Duration.ofSeconds(seconds);
   }
 
   @Override
   public @Nullable Transaction getTransaction() {
-    return here.get().tx;
+    return threadState.get().tx;
   }
 
   @Override
   public @Nullable Transaction suspend() {
-    Here mine = here.get();
-    JtaTransaction tx = mine.tx;
-    mine.tx = null;
+    ThreadState state = threadState.get();
+    JtaTransaction tx = state.tx;
+    state.tx = null;
     return tx;
   }
 
@@ -180,12 +188,12 @@ public final class JtaTransactions
     if (open() != null) {
       throw new IllegalStateException("this thread has a transaction already (expected: none)");
     }
-    here.get().tx = tx;
+    threadState.get().tx = tx;
   }
 
   @Override
   public @Nullable Object getTransactionKey() {
-    JtaTransaction tx = here.get().tx;
+    JtaTransaction tx = threadState.get().tx;
     return tx == null ? null : tx.key();
   }
 

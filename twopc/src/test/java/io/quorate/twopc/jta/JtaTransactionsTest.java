@@ -32,7 +32,9 @@ import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Code written for Jakarta Transactions, and Spring, on two PostgreSQL databases. */
+/**
+ * Tests the JTA adapter on two PostgreSQL databases, both directly and through Spring.
+ */
 @Timeout(300)
 class JtaTransactionsTest {
   @TempDir Path directory;
@@ -41,7 +43,7 @@ class JtaTransactionsTest {
   private JtaTransactions jta;
   private DataSource a;
   private DataSource b;
-  private final List<String> heard = new ArrayList<>();
+  private final List<String> callbacks = new ArrayList<>();
 
   @BeforeEach
   void open() throws Exception {
@@ -68,7 +70,7 @@ class JtaTransactionsTest {
     Sql.execute(b, "insert into note values ('" + text + "')");
   }
 
-  private Transaction here() {
+  private Transaction currentTransaction() {
     return requireNonNull(jta.getTransaction());
   }
 
@@ -80,18 +82,18 @@ class JtaTransactionsTest {
     return new Synchronization() {
       @Override
       public void beforeCompletion() {
-        heard.add(name + " before");
+        callbacks.add(name + " before");
       }
 
       @Override
       public void afterCompletion(int status) {
-        heard.add(name + " after " + status);
+        callbacks.add(name + " after " + status);
       }
     };
   }
 
   @Test
-  void a_transaction_commits_or_rolls_back_in_both() throws Exception {
+  void a_transaction_commits_or_rolls_back_in_both_databases() throws Exception {
     jta.begin();
     assertThat(jta.getStatus()).isEqualTo(Status.STATUS_ACTIVE);
     assertThatThrownBy(jta::begin).isInstanceOf(NotSupportedException.class);
@@ -117,20 +119,20 @@ class JtaTransactionsTest {
   }
 
   @Test
-  void synchronizations_are_told_in_their_order_and_may_refuse() throws Exception {
+  void synchronizations_run_in_order_and_can_veto_the_commit() throws Exception {
     jta.begin();
     jta.registerInterposedSynchronization(listening("cache"));
-    here().registerSynchronization(listening("bean"));
+    currentTransaction().registerSynchronization(listening("bean"));
     jta.putResource("key", "value");
     assertThat(jta.getResource("key")).isEqualTo("value");
     assertThat(jta.getTransactionKey()).isNotNull();
     jta.commit();
-    assertThat(heard)
+    assertThat(callbacks)
         .containsExactly("bean before", "cache before", "cache after 3", "bean after 3");
 
     jta.begin();
     write("refused");
-    here()
+    currentTransaction()
         .registerSynchronization(
             new Synchronization() {
               @Override
@@ -140,18 +142,18 @@ class JtaTransactionsTest {
 
               @Override
               public void afterCompletion(int status) {
-                heard.add("refused after " + status);
+                callbacks.add("refused after " + status);
               }
             });
     assertThatThrownBy(jta::commit)
         .isInstanceOf(RollbackException.class)
         .hasRootCauseMessage("not like this");
-    assertThat(heard).endsWith("refused after 4");
+    assertThat(callbacks).endsWith("refused after 4");
     assertThat(notes(a)).isEmpty();
   }
 
   @Test
-  void a_suspended_transaction_goes_on_where_it_is_resumed() throws Exception {
+  void a_suspended_transaction_can_be_resumed() throws Exception {
     jta.begin();
     write("outer");
     Transaction outer = requireNonNull(jta.suspend());
@@ -168,13 +170,13 @@ class JtaTransactionsTest {
   }
 
   @Test
-  void spring_uses_it_unchanged() throws Exception {
+  void works_with_springs_jta_transaction_manager() throws Exception {
     JtaTransactionManager manager = new JtaTransactionManager(jta, jta);
     manager.afterPropertiesSet();
     assertThat(manager.getTransactionSynchronizationRegistry()).isSameAs(jta);
     TransactionTemplate required = new TransactionTemplate(manager);
-    TransactionTemplate apart = new TransactionTemplate(manager);
-    apart.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+    TransactionTemplate requiresNew = new TransactionTemplate(manager);
+    requiresNew.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
     JdbcTemplate atA = new JdbcTemplate(a);
     JdbcTemplate atB = new JdbcTemplate(b);
 
@@ -182,7 +184,7 @@ class JtaTransactionsTest {
         status -> {
           atA.update("insert into note values (?)", "spring");
           atB.update("insert into note values (?)", "spring");
-          apart.executeWithoutResult(inner -> atA.update("insert into note values ('apart')"));
+          requiresNew.executeWithoutResult(inner -> atA.update("insert into note values ('apart')"));
         });
     assertThat(notes(a)).containsExactly("apart", "spring");
     assertThat(notes(b)).containsExactly("spring");
@@ -203,7 +205,7 @@ class JtaTransactionsTest {
                       assertThatThrownBy(() -> atB.update("insert into note values ('spring')"))
                           .hasMessageContaining("duplicate key");
                     }))
-        .as("what was swallowed is found when it is committed")
+        .as("a swallowed error is detected at commit")
         .isInstanceOf(UnexpectedRollbackException.class);
     assertThat(notes(a)).containsExactly("apart", "spring");
   }

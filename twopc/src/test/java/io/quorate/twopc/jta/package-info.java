@@ -1,4 +1,6 @@
-/** Jakarta Transactions on real databases, by hand and under Spring. */
+/**
+ * Tests of the JTA adapter on real databases.
+ */
 @NullMarked
 package io.quorate.twopc.jta;
 

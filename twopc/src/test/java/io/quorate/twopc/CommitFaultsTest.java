@@ -31,15 +31,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Commits that get an odd answer, none, or one from another server; and their order. */
+/**
+ * Tests commits under ambiguous errors, hangs and failovers, and the order of branch commits.
+ */
 @Timeout(300)
-class CommitAnswersTest {
-  @RegisterExtension final Opened opened = new Opened();
+class CommitFaultsTest {
+  @RegisterExtension final AutoCloser opened = new AutoCloser();
   @TempDir Path directory;
 
-  private final Tapped a = new Tapped(Postgres.shared().newDatabase());
+  private final SqlInterceptor a = new SqlInterceptor(Postgres.shared().newDatabase());
 
-  CommitAnswersTest() throws SQLException {}
+  CommitFaultsTest() throws SQLException {}
 
   private Banks banks(TwoPhaseConfig config) throws Exception {
     return opened.add(
@@ -55,51 +57,51 @@ class CommitAnswersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"XX000", "08P01", "57014"})
-  void an_error_that_may_be_a_poolers_is_looked_up(String state) throws Exception {
+  void the_outcome_is_looked_up_after_an_error_that_may_come_from_a_pooler(String state) throws Exception {
     Banks banks = banks(Banks.CONFIG);
     a.state = state;
-    a.lose("COMMIT", true);
+    a.disconnectAt("COMMIT", true);
     assertThat(withdraw(banks)).isInstanceOf(Outcome.Done.class);
-    a.lose("COMMIT", false);
+    a.disconnectAt("COMMIT", false);
     assertThat(withdraw(banks)).isInstanceOf(Outcome.Undone.class);
     assertThat(banks.cents(banks.a)).isEqualTo(90);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"COMMIT", "prepare transaction", "commit prepared"})
-  void silence_is_pending_in_time_and_the_outcome_follows(String statement) throws Exception {
+  void a_hanging_database_yields_pending_and_the_outcome_is_available_later(String statement) throws Exception {
     Banks banks = banks(Banks.CONFIG.withParallel(false).withAnswerWithin(Duration.ofMillis(200)));
-    CompletableFuture<Boolean> goOn = new CompletableFuture<>();
+    CompletableFuture<Boolean> resume = new CompletableFuture<>();
     a.watch(
         sql -> {
           if (sql.contains(statement)) {
-            goOn.completeOnTimeout(false, 2, TimeUnit.MINUTES).join();
+            resume.completeOnTimeout(false, 2, TimeUnit.MINUTES).join();
           }
         });
-    Outcome<?> told = statement.equals("COMMIT") ? withdraw(banks) : banks.transfer(10);
-    assertThat(told).isInstanceOf(Outcome.Pending.class);
-    assertThat(banks.coordinator.outcome(told.id())).containsInstanceOf(Outcome.Pending.class);
-    goOn.complete(true);
-    await().until(() -> banks.coordinator.outcome(told.id()).orElse(null) instanceof Outcome.Done);
+    Outcome<?> outcome = statement.equals("COMMIT") ? withdraw(banks) : banks.transfer(10);
+    assertThat(outcome).isInstanceOf(Outcome.Pending.class);
+    assertThat(banks.coordinator.outcome(outcome.id())).containsInstanceOf(Outcome.Pending.class);
+    resume.complete(true);
+    await().until(() -> banks.coordinator.outcome(outcome.id()).orElse(null) instanceof Outcome.Done);
     assertThat(banks.cents(banks.a)).isEqualTo(90);
   }
 
   @Tag("integration")
   @Test
-  void coordinator_and_log_close_beside_a_database_that_hangs() throws Exception {
+  void coordinator_and_log_close_while_the_database_hangs() throws Exception {
     var log =
         JdbcTransactionLog.open(JdbcLogConfig.builder(a.dataSource()).createTables(true).build());
     var coordinator = TwoPhaseCoordinator.open(log, Banks.CONFIG, () -> 0);
-    CompletableFuture<Boolean> goOn =
+    CompletableFuture<Boolean> resume =
         new CompletableFuture<Boolean>().completeOnTimeout(false, 40, TimeUnit.SECONDS);
-    a.watch(sql -> goOn.join());
+    a.watch(sql -> resume.join());
     coordinator.close();
     log.close();
-    assertThat(goOn.complete(true)).as("still hangs").isTrue();
+    assertThat(resume.complete(true)).as("still hangs").isTrue();
   }
 
   @Test
-  void after_a_change_to_a_copy_of_the_server_no_number_is_believed() throws Exception {
+  void transaction_ids_are_not_trusted_after_failover_to_a_copy() throws Exception {
     Path data = directory.resolve("first");
     Postgres.start(data).close();
     Path copy = directory.resolve("copy");
@@ -113,20 +115,20 @@ class CommitAnswersTest {
     Banks banks = banks(Banks.CONFIG);
     for (String statement : List.of("COMMIT", "commit prepared")) {
       a.real = first;
-      a.lose(statement, false);
+      a.disconnectAt(statement, false);
       a.watch(
           sql -> {
             if (sql.contains(statement)) {
               a.real = second;
             }
           });
-      Outcome<?> told = statement.equals("COMMIT") ? withdraw(banks) : banks.transfer(10);
-      assertThat(told).isInstanceOf(Outcome.Hazard.class).asString().contains("another server");
+      Outcome<?> outcome = statement.equals("COMMIT") ? withdraw(banks) : banks.transfer(10);
+      assertThat(outcome).isInstanceOf(Outcome.Hazard.class).asString().contains("another server");
     }
   }
 
   @Test
-  void a_server_that_only_reads_decides_nothing() throws Exception {
+  void a_read_only_server_is_not_trusted_for_the_outcome() throws Exception {
     PGSimpleDataSource replica = Postgres.shared().newDatabase();
     replica.setOptions("-c default_transaction_read_only=on");
     byte[] notReplayedYet = new XactId("999999999", "", "").encode();
@@ -143,16 +145,16 @@ class CommitAnswersTest {
     "select 1 from account for update,true",
     "select 1 from account for update,false"
   })
-  void a_lock_is_released_after_what_it_guards_has_committed(String lock, boolean parallel)
+  void a_lock_is_held_until_the_writing_branch_has_committed(String lock, boolean parallel)
       throws Exception {
-    Tapped b = new Tapped(Postgres.shared().newDatabase());
+    SqlInterceptor b = new SqlInterceptor(Postgres.shared().newDatabase());
     Banks banks =
         opened.add(
             new Banks(
                 directory, Banks.CONFIG.withParallel(parallel), a.dataSource(), b.dataSource()));
     List<Long> seen = new CopyOnWriteArrayList<>();
     Connection reader = opened.add(b.real.getConnection());
-    b.lose("commit prepared", false);
+    b.disconnectAt("commit prepared", false);
     a.watch(
         sql -> {
           try {
@@ -171,7 +173,7 @@ class CommitAnswersTest {
   }
 
   @Test
-  void the_database_of_the_log_does_not_commit_first_with_only_a_lock() throws Exception {
+  void the_log_database_does_not_commit_first_if_it_only_holds_a_lock() throws Exception {
     Banks banks = banks(Banks.CONFIG);
     Participant withLog = Participant.postgresWithLog("b", banks.b);
     var log =
@@ -192,22 +194,22 @@ class CommitAnswersTest {
   }
 
   @Test
-  void silence_before_the_commit_does_not_keep_the_locks() throws Exception {
+  void locks_are_released_if_the_pre_commit_check_hangs() throws Exception {
     Banks banks = banks(Banks.CONFIG.withAnswerWithin(Duration.ofMillis(200)));
-    CompletableFuture<Boolean> asked = new CompletableFuture<>();
-    CompletableFuture<Boolean> goOn = new CompletableFuture<>();
+    CompletableFuture<Boolean> checkStarted = new CompletableFuture<>();
+    CompletableFuture<Boolean> resume = new CompletableFuture<>();
     a.watch(
         sql -> {
           if (sql.contains("pg_current_xact_id")) {
-            asked.complete(true);
-            goOn.completeOnTimeout(false, 2, TimeUnit.MINUTES).join();
+            checkStarted.complete(true);
+            resume.completeOnTimeout(false, 2, TimeUnit.MINUTES).join();
           }
         });
     assertThat(withdraw(banks)).isInstanceOf(Outcome.Pending.class);
-    asked.get();
+    checkStarted.get();
     banks.sweep();
     Sql.execute(a.real, "set lock_timeout = '60s'", "select 1 from account for update");
-    goOn.complete(true);
+    resume.complete(true);
     assertThat(banks.cents(a.real)).isEqualTo(100);
   }
 }

@@ -9,12 +9,14 @@ import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
 /** Interprets the error codes of XA resources, as far as they are reliable. */
-final class XaAnswers {
+final class XaErrors {
   private static final String STILL_PREPARED = "still prepared: ";
 
-  private XaAnswers() {}
+  private XaErrors() {}
 
-  /** Whether {@link #finish} has left the branch as it was. */
+  /**
+   * Returns whether a verdict of {@link #finish} means that the branch is still prepared.
+   */
   static boolean isStillPrepared(Verdict verdict) {
     return verdict instanceof Verdict.Unknown(String cause) && cause.startsWith(STILL_PREPARED);
   }
@@ -31,23 +33,26 @@ final class XaAnswers {
     return failure;
   }
 
-  /** The branch was rolled back by the resource: XA_RB... */
+  /**
+   * Returns whether the error is one of the {@code XA_RB*} codes, which report a rollback.
+   */
   static boolean isRolledBack(XAException failed) {
     return failed.errorCode >= XAException.XA_RBBASE && failed.errorCode <= XAException.XA_RBEND;
   }
 
   /**
-   * Whether the error of a commit says that the work was rolled back, provided that the branch is
-   * no longer listed. Drivers also use XAER_RMERR for a lost connection, which the cause shows.
+   * Returns whether the error of a commit indicates a rollback. For a prepared branch, the caller must also check that it is no longer listed. Drivers use XAER_RMERR for a lost connection too, which is recognized by its cause.
    */
   static boolean claimsRollback(XAException failed) {
     return isRolledBack(failed)
         || (failed.errorCode == XAException.XAER_RMERR
             && !(failed.getCause() instanceof IOException)
-            && !(failed.getCause() instanceof SQLException cause && Statements.isNoAnswer(cause)));
+            && !(failed.getCause() instanceof SQLException cause && Statements.isOutcomeUnknown(cause)));
   }
 
-  /** MariaDB answers XAER_OUTSIDE for a branch that a session without autocommit does not have. */
+  /**
+   * Returns whether the resource does not recognize the Xid. MariaDB reports this as XAER_OUTSIDE if autocommit is off.
+   */
   static boolean isUnknownBranch(XAException failed) {
     return failed.errorCode == XAException.XAER_NOTA
         || failed.errorCode == XAException.XAER_OUTSIDE;
@@ -71,8 +76,7 @@ final class XaAnswers {
   }
 
   /**
-   * The verdict after a heuristic decision of a resource; {@code null} where it has made none. If
-   * the decision is the one that was asked for, the resource is told to forget the branch.
+   * Returns the verdict for a heuristic outcome, or {@code null} for any other error. If the outcome matches the decision, this also calls {@link XAResource#forget}.
    */
   static @Nullable Verdict heuristic(
       XAResource resource, Xid xid, boolean commit, XAException failed) {
@@ -93,13 +97,15 @@ final class XaAnswers {
     try {
       resource.forget(xid);
     } catch (Throwable kept) {
-      // The resource keeps the branch for longer than necessary: nothing depends on that.
+      // Harmless: the resource only keeps its record of the branch longer than necessary.
       return Branch.NOTHING;
     }
     return Branch.NOTHING;
   }
 
-  /** Whether the resource holds the branch prepared. */
+  /**
+   * Returns whether the resource lists the branch as prepared.
+   */
   static boolean holds(XAResource resource, BranchId id) throws XAException {
     return find(resource, id) != null;
   }
@@ -114,15 +120,14 @@ final class XaAnswers {
   }
 
   /**
-   * Ends a prepared branch. If its error code leaves the result open, the list of prepared branches
-   * afterwards decides; a branch that is missing counts as ended only at the second check, because
-   * a server may take a moment to list the branches of a lost connection.
+   * Commits or rolls back a prepared branch. After an inconclusive error, the list of prepared branches determines the verdict. A missing branch counts as committed only from the second attempt, because a server may take a moment to list the branches of a lost connection.
    */
   static Verdict finish(XAResource resource, BranchId id, boolean commit, int attempt)
       throws XAException {
     String refusal;
     boolean rolledBack;
-    // Otherwise an earlier attempt may have committed it, and XAER_RMERR is about nothing.
+    // XAER_RMERR indicates a rollback only if the branch was listed before the call. Otherwise an
+    // earlier attempt may have committed it.
     Xid listed = find(resource, id);
     boolean wasListed = commit && listed != null;
     // A driver that pins branches to connections would send our own Xid to the lost connection.

@@ -10,13 +10,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Ends a prepared branch on another connection: error codes are believed as far as they go. */
-class XaAnswersTest {
+/**
+ * Tests how XA error codes are interpreted when recovery commits or rolls back a branch.
+ */
+class XaErrorsTest {
   private static final BranchId ID = new BranchId(new TxId("bank.1.1"), "a");
 
-  private final Scripted resource = new Scripted();
+  private final ScriptedXaResource resource = new ScriptedXaResource();
 
-  /** prepared: whether the branch still is, after the error; -4 is XAER_NOTA, 100 XA_RBROLLBACK. */
+  /**
+   * {@code prepared} is whether the resource lists the branch. The codes are 0 for success, -3 for XAER_RMERR, -4 for XAER_NOTA, 6 for XA_HEURRB, 7 for XA_HEURCOM and 100 for XA_RBROLLBACK.
+   */
   @ParameterizedTest
   @CsvSource({
     "commit,   0,   false, 1, Ok,       ''",
@@ -32,7 +36,7 @@ class XaAnswersTest {
     "rollback, -3,  true,  1, Unknown,  still prepared: XAER_RMERR",
     "rollback, 7,   true,  1, Conflict, it has committed by itself",
   })
-  void what_is_prepared_afterwards_says_what_the_code_does_not(
+  void the_verdict_depends_on_the_error_code_and_on_whether_the_branch_is_still_prepared(
       String end, int code, boolean prepared, int attempt, String verdict, String text)
       throws XAException {
     if (prepared) {
@@ -41,21 +45,21 @@ class XaAnswersTest {
     if (code != 0) {
       resource.fails(end, code);
     }
-    Verdict said = XaAnswers.finish(resource, ID, end.equals("commit"), attempt);
-    assertThat(said.getClass().getSimpleName()).isEqualTo(verdict);
-    assertThat(said.toString()).contains(text);
+    Verdict actual = XaErrors.finish(resource, ID, end.equals("commit"), attempt);
+    assertThat(actual.getClass().getSimpleName()).isEqualTo(verdict);
+    assertThat(actual.toString()).contains(text);
   }
 
   @Test
-  void a_resource_that_does_not_say_what_is_prepared_leaves_it_open() {
+  void a_failure_to_list_prepared_branches_propagates() {
     resource.fails("commit", XAException.XAER_RMFAIL).fails("recover", XAException.XAER_RMFAIL);
-    assertThatThrownBy(() -> XaAnswers.finish(resource, ID, true, 2))
+    assertThatThrownBy(() -> XaErrors.finish(resource, ID, true, 2))
         .isInstanceOf(XAException.class);
   }
 
   @Test
-  void a_resource_that_cannot_forget_changes_nothing() throws XAException {
+  void a_failure_of_forget_is_ignored() throws XAException {
     resource.fails("commit", XAException.XA_HEURCOM).fails("forget", XAException.XAER_RMERR);
-    assertThat(XaAnswers.finish(resource, ID, true, 1)).isInstanceOf(Verdict.Ok.class);
+    assertThat(XaErrors.finish(resource, ID, true, 1)).isInstanceOf(Verdict.Ok.class);
   }
 }

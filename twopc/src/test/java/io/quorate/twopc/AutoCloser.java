@@ -5,8 +5,10 @@ import java.util.List;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** What a test has opened; closed in reverse order after it. */
-final class Opened implements AfterEachCallback {
+/**
+ * Closes the resources that a test has registered, in reverse order, after the test.
+ */
+final class AutoCloser implements AfterEachCallback {
   private final List<Object> all = new ArrayList<>();
 
   <T> T add(T closeable) {

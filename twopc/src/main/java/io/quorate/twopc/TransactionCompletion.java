@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p>The caller's thread only waits, so that {@link TwoPhaseConfig#answerWithin} holds whatever a
  * driver, a pool or the log does.
  */
-final class Ending {
+final class TransactionCompletion {
   static final ProtocolId PROTOCOL = new ProtocolId("twopc", "transaction", 1);
   private static final Logger LOGGER = LoggerFactory.getLogger(TwoPhaseCoordinator.class);
 
@@ -49,9 +49,11 @@ final class Ending {
   private final TransactionLog log;
   private final Branches branches;
   private final TwoPhaseConfig config;
-  private final @Nullable LastResourceCommit last;
+  private final @Nullable LastResourceCommit lastResource;
 
-  /** For callers on platform threads. Idle ones end by themselves, so it is never shut down. */
+  /**
+   * Runs commits for callers on platform threads. Idle threads exit, so it needs no shutdown.
+   */
   private final Executor threads =
       new ThreadPoolExecutor(
           0,
@@ -61,17 +63,17 @@ final class Ending {
           new SynchronousQueue<>(),
           DetachedThreads.of(Thread.ofPlatform().daemon().name("quorate-twopc-commit-", 0)));
 
-  Ending(
+  TransactionCompletion(
       TransactionRuntime runtime,
       TransactionLog log,
       Branches branches,
       TwoPhaseConfig config,
-      @Nullable LastResourceCommit last) {
+      @Nullable LastResourceCommit lastResource) {
     this.runtime = runtime;
     this.log = log;
     this.branches = branches;
     this.config = config;
-    this.last = last;
+    this.lastResource = lastResource;
   }
 
   /** Returns whether another coordinator may have worked on the transactions that began here. */
@@ -87,7 +89,8 @@ final class Ending {
   }
 
   Outcome<TxId> commit(TwoPhaseTransaction tx) {
-    // Blocking on a virtual thread that is interrupted would close the databases' connections.
+    // Clear the interrupt status, because socket I/O on an interrupted virtual thread closes the
+    // socket, and with it the database connection.
     boolean interrupted = Thread.interrupted();
     try {
       if (!tx.compareAndSetStage(Stage.ACTIVE, Stage.ENDING)) {
@@ -96,7 +99,7 @@ final class Ending {
         }
         throw new IllegalStateException("transaction %s has ended".formatted(tx.id()));
       }
-      return await(tx, mayHang(tx) ? commitElsewhere(tx) : commitActive(tx));
+      return await(tx, mayBlock(tx) ? commitAsync(tx) : commitActive(tx));
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -105,23 +108,22 @@ final class Ending {
   }
 
   /**
-   * False where the protocol makes all calls, and where the coordinator knows no database of the
-   * transaction.
+   * Returns whether the commit may block on a database, and so must leave the caller's thread. It need not if the runtime makes all calls on its own threads, or if the transaction uses no database that is registered with the coordinator.
    */
-  private boolean mayHang(TwoPhaseTransaction tx) {
+  private boolean mayBlock(TwoPhaseTransaction tx) {
     boolean hasDatabase = false;
-    boolean isAllByProtocol = config.parallel() && !isAnyAsked(tx.parts()) && tx.refusal() == null;
+    boolean runtimeMakesAllCalls = config.parallel() && !needsReadOnlyCheck(tx.parts()) && tx.refusal() == null;
     for (EnlistedBranch part : tx.parts()) {
-      EnlistedConnection pinned = part.branch().enlistedConnection();
-      hasDatabase |= pinned != null || branches.hasXa();
-      isAllByProtocol &=
-          pinned != null && !pinned.guard().needsCheck() && pinned.guard().failure() == null;
+      EnlistedConnection enlisted = part.branch().enlistedConnection();
+      hasDatabase |= enlisted != null || branches.hasXa();
+      runtimeMakesAllCalls &=
+          enlisted != null && !enlisted.guard().needsCheck() && enlisted.guard().failure() == null;
     }
-    return hasDatabase && !isAllByProtocol;
+    return hasDatabase && !runtimeMakesAllCalls;
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // The inner future is composed.
-  private CompletableFuture<Outcome<TxId>> commitElsewhere(TwoPhaseTransaction tx) {
+  private CompletableFuture<Outcome<TxId>> commitAsync(TwoPhaseTransaction tx) {
     CallScope.Surroundings caller = runtime.here();
     Supplier<CompletableFuture<Outcome<TxId>>> commit =
         () -> {
@@ -137,19 +139,21 @@ final class Ending {
         .thenCompose(Function.identity());
   }
 
-  /** Not where the runtime limits the calls: it costs a virtual thread a timer for each read. */
-  private void limit(TwoPhaseTransaction tx) {
+  /**
+   * Applies the call timeout as a network timeout to the transaction's connections. This is skipped when the runtime enforces the timeout, because it costs a virtual thread one timer per read.
+   */
+  private void applyNetworkTimeout(TwoPhaseTransaction tx) {
     for (EnlistedBranch part : tx.parts()) {
-      EnlistedConnection pinned = part.branch().enlistedConnection();
-      if (pinned != null) {
-        pinned.limit(config.callTimeout());
+      EnlistedConnection enlisted = part.branch().enlistedConnection();
+      if (enlisted != null) {
+        enlisted.applyNetworkTimeout(config.callTimeout());
       }
     }
   }
 
-  private Outcome<TxId> await(TwoPhaseTransaction tx, CompletableFuture<Outcome<TxId>> answer) {
+  private Outcome<TxId> await(TwoPhaseTransaction tx, CompletableFuture<Outcome<TxId>> future) {
     try {
-      return OutcomeFutures.get(answer, config.answerWithin(), tx::leavePending);
+      return OutcomeFutures.get(future, config.answerWithin(), tx::leavePending);
     } catch (ExecutionException broken) {
       if (broken.getCause() instanceof Error error) {
         throw error;
@@ -167,14 +171,14 @@ final class Ending {
       if (refusal == null) {
         writers = writers(tx.parts());
       }
-    } catch (Throwable spoilt) {
-      refusal = String.valueOf(spoilt.getMessage());
+    } catch (Throwable failure) {
+      refusal = String.valueOf(failure.getMessage());
     }
     if (!tx.endChecks()) {
       refusal = "a database did not answer in time";
     }
     if (refusal != null || writers.length < 2) {
-      limit(tx);
+      applyNetworkTimeout(tx);
     }
     if (refusal != null) {
       return completedFuture(undo(tx, refusal));
@@ -183,60 +187,64 @@ final class Ending {
       return completedFuture(ended(tx, new Outcome.Done<>(tx.id(), tx.id())));
     }
     if (writers.length == 1) {
-      return commitDirectly(tx, writers[0]);
+      return commitOnePhase(tx, writers[0]);
     }
     for (EnlistedBranch part : writers) {
-      if (last != null && (branches.isLast(part.branch()) || last.canCarry(part, writers[0]))) {
-        limit(tx);
-        return last.commit(this, tx, writers, part, config.answerWithin());
+      if (lastResource != null && (branches.isLast(part.branch()) || lastResource.canBeLastResource(part, writers[0]))) {
+        applyNetworkTimeout(tx);
+        return lastResource.commit(this, tx, writers, part, config.answerWithin());
       }
     }
-    return commitTogether(tx, writers);
+    return commitTwoPhase(tx, writers);
   }
 
-  /** Why it must not commit; {@code null} if nothing speaks against it. */
+  /**
+   * Returns the reason why the transaction must roll back, or {@code null} if it may commit.
+   */
   private static @Nullable String refusal(TwoPhaseTransaction tx) throws SQLException {
     if (tx.refusal() != null) {
       return tx.refusal();
     }
     for (EnlistedBranch part : tx.parts()) {
-      EnlistedConnection pinned = part.branch().enlistedConnection();
-      if (pinned == null) {
+      EnlistedConnection enlisted = part.branch().enlistedConnection();
+      if (enlisted == null) {
         continue;
       }
-      pinned.over();
-      SQLException failure = pinned.guard().failure();
+      enlisted.revoke();
+      SQLException failure = enlisted.guard().failure();
       if (failure != null) {
         return part.name() + ": " + TransactionGuard.aborted(failure);
       }
-      if (pinned.guard().wasEnded(false)) {
+      if (enlisted.guard().wasEnded(false)) {
         return part.name() + " was ended by the application";
       }
     }
     return null;
   }
 
-  /** If two are known to have written, the others need not be asked before they are prepared. */
-  private boolean isAnyAsked(EnlistedBranch[] all) {
+  /**
+   * Returns whether the databases must be queried for read-only branches before a strategy is chosen. Plain two-phase commit can skip that once two branches are known to have written.
+   */
+  private boolean needsReadOnlyCheck(EnlistedBranch[] all) {
     int known = 0;
     for (EnlistedBranch part : all) {
       known += part.branch().isKnownToHaveWritten() ? 1 : 0;
     }
-    return config.answerEarly() || last != null || known < 2;
+    return config.answerEarly() || lastResource != null || known < 2;
   }
 
   /**
-   * Those that may have written, in the order in which they commit. Once there are two, the answers
-   * to the prepares, which are sent at the same time, tell about the rest.
+   * Returns the branches that may have written, in commit order. Plain two-phase commit stops checking after two writers, because the votes identify any other read-only branches.
    */
   private EnlistedBranch[] writers(EnlistedBranch[] all) throws SQLException {
-    int enough = config.answerEarly() || last != null ? all.length : isAnyAsked(all) ? 2 : 0;
+    int enough = config.answerEarly() || lastResource != null ? all.length : needsReadOnlyCheck(all) ? 2 : 0;
     List<EnlistedBranch> writers = new ArrayList<>(all.length);
     for (EnlistedBranch part : all) {
       Branch branch = part.branch();
-      // The log's database commits first, so it must not carry the decision with only a lock.
+      // The last resource commits first. If it has only locked rows, treat it as a reader, so that
+      // it keeps those locks until the writers have committed.
       if (writers.size() >= enough
-          || (last != null && !config.answerEarly() && branch.isKnownToHaveWritten())
+          || (lastResource != null && !config.answerEarly() && branch.isKnownToHaveWritten())
           || !(branch.hasOnlyRead()
               || (branches.isLast(branch) && ((PostgresBranch) branch).hasOnlyLocked()))) {
         writers.add(part);
@@ -252,8 +260,9 @@ final class Ending {
     if (isDone) {
       tx.decided(true);
     }
+    // After an early response the writers have yet to commit, so this cleanup is left to the
+    // coordinator's listener for TxEvent.Ended.
     if (!tx.isAnsweredEarly() || !isDone) {
-      // Otherwise its branches still have to commit, and this follows then.
       tx.releaseReaders(isDone);
       branches.live().remove(tx.id());
     }
@@ -261,10 +270,9 @@ final class Ending {
   }
 
   /**
-   * Leaves transactions that were answered early, and are not committed everywhere yet, to the next
-   * coordinator.
+   * Hands transactions over to the next coordinator if their callers received an early {@code Done} and some branches have not committed yet.
    */
-  void leaveAnswered() {
+  void handOverEarlyCommits() {
     for (TwoPhaseTransaction tx : branches.live().values()) {
       if (tx.isAnsweredEarly() && tx.stage() == Stage.ENDED) {
         leave(tx);
@@ -272,7 +280,9 @@ final class Ending {
     }
   }
 
-  /** Rolls back all branches. Those that cannot be reached are found by the next sweep. */
+  /**
+   * Rolls back all branches of a transaction that has no commit decision. An unreachable branch that is prepared is rolled back by a later recovery scan.
+   */
   Outcome<TxId> undo(TwoPhaseTransaction tx, String why) {
     List<String> facts = new ArrayList<>(0);
     for (EnlistedBranch part : tx.parts()) {
@@ -293,15 +303,17 @@ final class Ending {
   }
 
   private static boolean wasEnded(Branch branch) {
-    EnlistedConnection pinned = branch.enlistedConnection();
+    EnlistedConnection enlisted = branch.enlistedConnection();
     try {
-      return pinned != null && branch.isWorking() && pinned.guard().wasEnded(true);
+      return enlisted != null && branch.isWorking() && enlisted.guard().wasEnded(true);
     } catch (Throwable connectionLost) {
       return false;
     }
   }
 
-  /** Returns how it has ended; undone also where it had ended before. */
+  /**
+   * Rolls the transaction back. If its commit or rollback has already begun, this does nothing and returns {@code Undone}, whatever the actual outcome.
+   */
   Outcome<TxId> rollback(TwoPhaseTransaction tx, String why) {
     if (!tx.compareAndSetStage(Stage.ACTIVE, Stage.ENDING)
         && !tx.compareAndSetStage(Stage.EXPIRED, Stage.ENDING)) {
@@ -309,7 +321,7 @@ final class Ending {
     }
     boolean interrupted = Thread.interrupted();
     try {
-      limit(tx);
+      applyNetworkTimeout(tx);
       return undo(tx, why);
     } finally {
       if (interrupted) {
@@ -318,16 +330,17 @@ final class Ending {
     }
   }
 
-  CompletableFuture<Outcome<TxId>> commitDirectly(TwoPhaseTransaction tx, EnlistedBranch part) {
-    Verdict verdict = part.commitDirectly();
+  CompletableFuture<Outcome<TxId>> commitOnePhase(TwoPhaseTransaction tx, EnlistedBranch part) {
+    Verdict verdict = part.commitOnePhase();
     if (verdict instanceof Verdict.Unknown(String cause)) {
       if (part.branch().evidence().length > 0) {
         return readBack(tx, part);
       }
       verdict = new Verdict.Conflict("unknown whether it has committed: " + cause);
     }
-    if (tx.isUnattended()) {
-      part.know(verdict); // Its caller can learn it only from the log.
+    if (tx.hasCallerStoppedWaiting()) {
+      // The caller has timed out and can learn the outcome only from the log.
+      part.setCommitResult(verdict);
       return readBack(tx, part);
     }
     return completedFuture(
@@ -345,56 +358,57 @@ final class Ending {
   }
 
   /**
-   * The connection was lost during COMMIT: the result is read back from the database until it is
-   * known.
+   * Logs a one-phase commit whose response was lost or came too late for the caller. The protocol then queries the database until the outcome is known.
    */
   private CompletableFuture<Outcome<TxId>> readBack(TwoPhaseTransaction tx, EnlistedBranch part) {
-    part.isInDoubt();
+    part.markInDoubt();
     tx.keep(new EnlistedBranch[] {part});
     byte[] opening = new Opening(null, List.of(Branches.toReadBack(part.branch())), true).encode();
-    return follow(
+    return trackOutcome(
         tx,
         () -> runtime.start(PROTOCOL, tx.id(), opening),
         why -> hazard(tx, List.of(part.name() + ": unknown whether it has committed: " + why)));
   }
 
-  private CompletableFuture<Outcome<TxId>> commitTogether(
+  private CompletableFuture<Outcome<TxId>> commitTwoPhase(
       TwoPhaseTransaction tx, EnlistedBranch[] writers) {
-    // With the decision as the first record, all is rolled back if the log gets no connection.
-    boolean here = !config.parallel() || (last != null && last.sharesPool());
+    // If the log shares a participant's pool, it may get no connection. The sequential path logs
+    // nothing before the decision, so it can still roll everything back in that case.
+    boolean here = !config.parallel() || (lastResource != null && lastResource.sharesPool());
     boolean early = config.answerEarly();
     for (EnlistedBranch part : writers) {
       here |= part.branch().participant().equals(Branches.ENLISTED);
       early = early && part.branch().evidence().length > 0;
     }
     if (here) {
-      limit(tx);
-      return commitHere(tx, writers);
+      applyNetworkTimeout(tx);
+      return commitSequentially(tx, writers);
     }
     tx.keep(writers);
     if (log.unwrapped() instanceof SharedLog shared) {
-      shared.assumeUnused(tx.id()); // The first record then shares the commit of the decision.
+      // Lets the log write the first record in the same database commit as the decision.
+      shared.assumeUnused(tx.id());
     }
     List<BranchPlan> plans = new ArrayList<>(writers.length);
     for (EnlistedBranch part : writers) {
-      plans.add(early ? Branches.toProve(part.branch()) : Branches.toPrepare(part.branch()));
+      plans.add(early ? Branches.toStage(part.branch()) : Branches.toPrepare(part.branch()));
     }
     if (!early) {
-      return drive(tx, new Opening(null, plans, true), false);
+      return startProtocol(tx, new Opening(null, plans, true), false);
     }
     tx.answeredEarly();
-    return drive(tx, Opening.staged(plans), false);
+    return startProtocol(tx, Opening.staged(plans), false);
   }
 
   /**
-   * Prepares one after the other; the last commits in one phase if all others have written nothing.
+   * Prepares the branches one at a time, and then logs the decision. The last branch commits in one phase if all others voted read-only.
    */
-  private CompletableFuture<Outcome<TxId>> commitHere(
+  private CompletableFuture<Outcome<TxId>> commitSequentially(
       TwoPhaseTransaction tx, EnlistedBranch[] writers) {
     PreparedBranches held = new PreparedBranches(writers.length);
     for (int i = 0; i < writers.length; i++) {
       if (i == writers.length - 1 && held.isEmpty()) {
-        return commitDirectly(tx, writers[i]);
+        return commitOnePhase(tx, writers[i]);
       }
       String refusal = held.prepare(writers[i]);
       if (refusal != null) {
@@ -402,14 +416,16 @@ final class Ending {
       }
     }
     tx.keep(held.parts());
-    return drive(tx, held.opening(), true);
+    return startProtocol(tx, held.opening(), true);
   }
 
-  /** Has the protocol end it, on this thread or on others. */
-  private CompletableFuture<Outcome<TxId>> drive(
+  /**
+   * Starts the commitment protocol, either on the current thread or on the runtime's threads.
+   */
+  private CompletableFuture<Outcome<TxId>> startProtocol(
       TwoPhaseTransaction tx, Opening opening, boolean here) {
-    CompletableFuture<Outcome<TxId>> answer =
-        follow(
+    CompletableFuture<Outcome<TxId>> future =
+        trackOutcome(
             tx,
             () ->
                 here
@@ -417,35 +433,35 @@ final class Ending {
                     : runtime.start(PROTOCOL, tx.id(), opening.encode()),
             why -> undo(tx, why));
     tx.markCancellable();
-    return answer;
+    return future;
   }
 
   /**
-   * Has the protocol carry out a decision that is in the log since {@code at}. Whatever happens
-   * here, nothing is rolled back any more: the next coordinator knows the decision too.
+   * Runs the second phase for a commit decision that was logged at time {@code at}. A failure here yields {@code Pending} and must never cause a rollback: the decision is durable, so a recovering coordinator would commit the remaining branches.
    */
-  CompletableFuture<Outcome<TxId>> carryOut(TwoPhaseTransaction tx, Opening decided, Instant at) {
+  CompletableFuture<Outcome<TxId>> deliverCommit(TwoPhaseTransaction tx, Opening decided, Instant at) {
     tx.decided(true);
-    return follow(
+    return trackOutcome(
         tx, () -> runtime.goOnHere(PROTOCOL, tx.id(), decided.encode(), at), why -> pending(tx));
   }
 
-  private CompletableFuture<Outcome<TxId>> follow(
+  private CompletableFuture<Outcome<TxId>> trackOutcome(
       TwoPhaseTransaction tx,
       Supplier<CompletableFuture<Outcome<byte[]>>> start,
-      Function<String, Outcome<TxId>> notBegun) {
-    CompletableFuture<Outcome<byte[]>> answer;
+      Function<String, Outcome<TxId>> onStartFailure) {
+    CompletableFuture<Outcome<byte[]>> future;
     try {
-      answer = start.get();
+      future = start.get();
     } catch (RuntimeException refused) {
-      return completedFuture(notBegun.apply(String.valueOf(refused.getMessage())));
+      return completedFuture(onStartFailure.apply(String.valueOf(refused.getMessage())));
     }
-    // In all other cases onOutcome may call a database, which must not block the transaction.
+    // For any other outcome onOutcome may call a database, which must not block the thread that
+    // runs the protocol.
     OutcomeFutures.completeDirectlyIf(
-        answer, outcome -> outcome instanceof Outcome.Done && !tx.hasReaders());
-    return answer.handle(
+        future, outcome -> outcome instanceof Outcome.Done && !tx.hasReaders());
+    return future.handle(
         (outcome, refused) ->
-            refused == null ? onOutcome(tx, outcome) : notBegun.apply(refused.toString()));
+            refused == null ? onOutcome(tx, outcome) : onStartFailure.apply(refused.toString()));
   }
 
   private Outcome<TxId> onOutcome(TwoPhaseTransaction tx, Outcome<byte[]> outcome) {
@@ -455,24 +471,28 @@ final class Ending {
     if (outcome instanceof Outcome.Done || outcome instanceof Outcome.Undone) {
       return ended(tx, with(tx.id(), outcome));
     }
-    tx.releaseReaders(false); // An operator may take days.
+    tx.releaseReaders(false); // Do not hold the readers' locks while waiting for an operator.
     return with(tx.id(), outcome);
   }
 
-  /** The same outcome with another value. */
+  /**
+   * Returns the same outcome with a different result value.
+   */
   static <R> Outcome<R> with(R value, Outcome<?> outcome) {
     return OutcomeFutures.mapValue(outcome, ignored -> value);
   }
 
-  /** The runtime has lost its log. A decision that is logged all the same is final. */
+  /**
+   * Handles a transaction that the runtime could not finish because the log is unavailable or the coordinator has stopped. The decision may have been logged regardless, so no branch is rolled back.
+   */
   private Outcome<TxId> pending(TwoPhaseTransaction tx) {
     for (EnlistedBranch part : tx.parts()) {
-      part.detach(); // The log may be waiting for that very connection.
+      part.detach(); // The log may be waiting for a connection from the same pool.
     }
     Outcome<byte[]> known;
     try {
       known = runtime.outcome(tx.id()).orElse(null);
-    } catch (Throwable away) {
+    } catch (Throwable unreachable) {
       known = null;
     }
     if (known instanceof Outcome.Done<byte[]> || known instanceof Outcome.Undone<byte[]>) {
@@ -488,7 +508,9 @@ final class Ending {
     return tx.leavePending();
   }
 
-  /** Another coordinator ends it: prepared branches must be detached from their connections. */
+  /**
+   * Gives up the transaction's connections, so that another coordinator can end its branches.
+   */
   private void leave(TwoPhaseTransaction tx) {
     branches.live().remove(tx.id());
     for (EnlistedBranch part : tx.all()) {
@@ -496,8 +518,10 @@ final class Ending {
     }
   }
 
-  /** For a resource whose connection stays with the application. */
-  XaBranch.Home homeOf(XAResource resource) {
+  /**
+   * Returns the connection owner for a resource that the application enlisted itself.
+   */
+  XaBranch.ConnectionOwner ownerOf(XAResource resource) {
     return new ApplicationResource(resource, branches);
   }
 }

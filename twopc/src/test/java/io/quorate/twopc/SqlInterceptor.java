@@ -13,8 +13,10 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** A data source that keeps what was sent, and whose connections can be lost around a statement. */
-final class Tapped {
+/**
+ * Wraps a data source to record its SQL and to drop a connection before or after a statement.
+ */
+final class SqlInterceptor {
   /** Every statement, in the order they were sent. */
   final List<String> sent = new CopyOnWriteArrayList<>();
 
@@ -24,25 +26,30 @@ final class Tapped {
   /** The SQLSTATE of a lost connection. */
   volatile String state = "08006";
 
-  /** Whose connection is lost, once; {@code null} for none. */
-  private volatile @Nullable String lost;
+  /**
+   * The SQL fragment that triggers the next connection loss, or {@code null}.
+   */
+  private volatile @Nullable String disconnectTrigger;
 
   private volatile boolean arrives;
 
-  /** Who is told of each statement before it is sent. */
   private volatile Consumer<String> watcher = sql -> {};
 
-  Tapped(DataSource real) {
+  SqlInterceptor(DataSource real) {
     this.real = real;
   }
 
-  /** The next statement with these words gets no answer, whether it arrives or not. */
-  void lose(String words, boolean arrivesFirst) {
+  /**
+   * Drops the connection at the next statement that contains {@code fragment}. If {@code arrivesFirst} is true, the server executes the statement and only the response is lost.
+   */
+  void disconnectAt(String fragment, boolean arrivesFirst) {
     arrives = arrivesFirst;
-    lost = words;
+    disconnectTrigger = fragment;
   }
 
-  /** Has every statement looked at, and held up, before it is sent. */
+  /**
+   * Sets a callback that runs before each statement is sent, and that may block to delay it.
+   */
   void watch(Consumer<String> by) {
     watcher = by;
   }
@@ -90,13 +97,13 @@ final class Tapped {
       throws Throwable {
     sent.add(sql);
     watcher.accept(sql);
-    String words = lost;
-    if (words == null || !sql.contains(words)) {
+    String fragment = disconnectTrigger;
+    if (fragment == null || !sql.contains(fragment)) {
       return call(target, method, arguments);
     }
-    lost = null;
+    disconnectTrigger = null;
     if (arrives) {
-      Object unheard = call(target, method, arguments);
+      Object lostResponse = call(target, method, arguments);
     }
     connection.abort(Runnable::run);
     throw new SQLException("lost at " + sql, state);
@@ -109,7 +116,7 @@ final class Tapped {
   private static <T> T proxy(Class<T> type, Handler handler) {
     return type.cast(
         Proxy.newProxyInstance(
-            Tapped.class.getClassLoader(),
+            SqlInterceptor.class.getClassLoader(),
             new Class<?>[] {type},
             (self, method, arguments) ->
                 handler.on(method, arguments == null ? new Object[0] : arguments)));

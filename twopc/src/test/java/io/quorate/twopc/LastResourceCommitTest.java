@@ -40,10 +40,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The commit of the database that holds the log decides. */
+/**
+ * Tests last resource commit, in which the commit of the log's database is the decision.
+ */
 @Timeout(300)
 @Tag("repeat")
-class LastCommitTest {
+class LastResourceCommitTest {
   private DataSource ledger;
   private DataSource other;
   private Participant atLedger;
@@ -87,7 +89,7 @@ class LastCommitTest {
   }
 
   @Test
-  void its_own_commit_carries_the_decision_and_it_is_never_prepared() throws Exception {
+  void the_last_resource_commits_the_decision_without_being_prepared() throws Exception {
     Outcome<String> outcome = coordinator.run(tx -> insert(tx, 1));
     assertThat(outcome).isInstanceOf(Outcome.Done.class);
     assertBoth(1);
@@ -96,10 +98,9 @@ class LastCommitTest {
     await().until(() -> coordinator.outcome(outcome.id()).orElseThrow() instanceof Outcome.Done);
   }
 
-  /** The others are prepared, and the last one fails. */
   @Test
   @Tag("trap-44")
-  void if_it_cannot_commit_the_prepared_ones_are_rolled_back() throws Exception {
+  void prepared_branches_roll_back_if_the_last_resource_cannot_commit() throws Exception {
     Sql.execute(
         ledger, "alter table entry add parent int references entry deferrable initially deferred");
     Outcome<String> outcome =
@@ -113,10 +114,12 @@ class LastCommitTest {
     assertThat(log.read(outcome.id())).isEmpty();
   }
 
-  /** The coordinator dies once the last one has committed. */
+  /**
+   * Simulates a coordinator crash immediately after the last resource has committed.
+   */
   @Test
   @Tag("trap-44")
-  void what_it_decided_is_carried_out_by_the_next_coordinator() throws Exception {
+  void the_next_coordinator_delivers_the_decision() throws Exception {
     TxId tx = new TxId("bank.1.zz");
     BranchId id = new BranchId(tx, "other");
     try (Connection connection = other.getConnection()) {
@@ -137,13 +140,15 @@ class LastCommitTest {
     assertBoth(1);
   }
 
-  /** The coordinator is closed once the last one has committed, and before the others have. */
+  /**
+   * The coordinator closes after the last resource has committed, but before the other branch has.
+   */
   @Test
   @Tag("trap-44")
-  void what_it_decided_stands_though_its_coordinator_stops_in_that_moment() throws Exception {
+  void the_decision_stands_if_the_coordinator_closes_right_after_it() throws Exception {
     coordinator.close();
     AtomicBoolean stops = new AtomicBoolean(true);
-    Participant hasty =
+    Participant closesOnCommit =
         Participant.postgresWithLog(
             "ledger",
             afterCommit(
@@ -154,20 +159,22 @@ class LastCommitTest {
                   }
                 }));
     coordinator =
-        TwoPhaseCoordinator.open(withoutRecovery(), Banks.CONFIG, () -> 0, hasty, atOther);
-    Outcome<String> told = coordinator.run(tx -> insert(tx, hasty, 1));
-    assertThat(told)
+        TwoPhaseCoordinator.open(withoutRecovery(), Banks.CONFIG, () -> 0, closesOnCommit, atOther);
+    Outcome<String> result = coordinator.run(tx -> insert(tx, closesOnCommit, 1));
+    assertThat(result)
         .isInstanceOfSatisfying(
             Outcome.Pending.class,
             pending -> assertThat(pending.direction()).isEqualTo(Outcome.Direction.FORWARD));
     coordinator = TwoPhaseCoordinator.open(log, Banks.CONFIG, () -> 0, atLedger, atOther);
-    await().until(() -> coordinator.outcome(told.id()).orElseThrow() instanceof Outcome.Done);
+    await().until(() -> coordinator.outcome(result.id()).orElseThrow() instanceof Outcome.Done);
     assertBoth(1);
   }
 
-  /** Recovery finds the decision, and is done with it, before the one who decided hears of it. */
+  /**
+   * Recovery delivers the decision before the last resource's COMMIT returns to the caller.
+   */
   @Test
-  void who_decided_is_told_though_somebody_else_has_carried_it_out() throws Exception {
+  void the_caller_gets_its_outcome_even_if_recovery_finished_the_transaction() throws Exception {
     coordinator.close();
     AtomicReference<@Nullable TxId> deciding = new AtomicReference<>();
     Participant slow =
@@ -182,22 +189,24 @@ class LastCommitTest {
                         .until(() -> coordinator.outcome(tx).orElse(null) instanceof Outcome.Done);
                   }
                 }));
-    TwoPhaseConfig patient = Banks.CONFIG.withAnswerWithin(Duration.ofHours(1));
-    coordinator = TwoPhaseCoordinator.open(log, patient, () -> 0, slow, atOther);
-    Outcome<String> told =
+    TwoPhaseConfig longWait = Banks.CONFIG.withAnswerWithin(Duration.ofHours(1));
+    coordinator = TwoPhaseCoordinator.open(log, longWait, () -> 0, slow, atOther);
+    Outcome<String> result =
         coordinator.run(
             tx -> {
               deciding.set(tx.id());
               return insert(tx, slow, 1);
             });
-    assertThat(told).isInstanceOf(Outcome.Done.class);
+    assertThat(result).isInstanceOf(Outcome.Done.class);
     assertBoth(1);
   }
 
-  /** The connection breaks while the last one commits. */
+  /**
+   * The connection breaks while the last resource commits.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void what_became_of_a_deciding_commit_without_an_answer_is_asked(boolean committed)
+  void the_outcome_is_looked_up_if_the_commit_response_is_lost(boolean committed)
       throws Exception {
     coordinator.close();
     AtomicBoolean breaks = new AtomicBoolean(true);
@@ -223,8 +232,8 @@ class LastCommitTest {
   }
 
   @Test
-  void a_coordinator_that_was_replaced_decides_nothing() throws Exception {
-    // Within the transaction: once the coordinator has noticed, it begins none.
+  void a_fenced_coordinator_cannot_commit() throws Exception {
+    // Take over during the transaction, because begin() fails once the takeover is detected.
     Outcome<String> outcome =
         coordinator.run(
             tx -> {
@@ -236,20 +245,20 @@ class LastCommitTest {
   }
 
   @Test
-  void it_commits_by_itself_if_all_others_have_only_read() throws Exception {
+  void no_decision_is_logged_if_all_other_branches_are_read_only() throws Exception {
     TwoPhaseTransaction tx = coordinator.begin();
     Sql.execute(tx.connection(atLedger), "insert into entry values (1)");
-    tx.enlist(new Scripted().reads());
+    tx.enlist(new ScriptedXaResource().votesReadOnly());
     assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
     assertThat(log.read(tx.id())).as("a decision").isEmpty();
     assertThat(Sql.number(ledger, "select count(*) from entry")).isEqualTo(1);
   }
 
   @Test
-  void it_is_rolled_back_if_another_refuses_to_prepare() throws Exception {
+  void the_last_resource_rolls_back_if_another_branch_fails_to_prepare() throws Exception {
     TwoPhaseTransaction tx = coordinator.begin();
     Sql.execute(tx.connection(atLedger), "insert into entry values (1)");
-    tx.enlist(new Scripted().fails("prepare", XAException.XA_RBDEADLOCK));
+    tx.enlist(new ScriptedXaResource().fails("prepare", XAException.XA_RBDEADLOCK));
     assertThat(tx.commit()).isInstanceOf(Outcome.Undone.class);
     assertThat(Sql.number(ledger, "select count(*) from entry")).isZero();
   }
@@ -269,7 +278,9 @@ class LastCommitTest {
             });
   }
 
-  /** Gives connections that do something once they have committed. */
+  /**
+   * Wraps a data source so that a callback runs after each commit.
+   */
   private static DataSource afterCommit(DataSource source, Runnable committed) {
     return atCommit(
         source,
@@ -279,13 +290,15 @@ class LastCommitTest {
         });
   }
 
-  /** What happens instead of a commit. */
+  /**
+   * A replacement for {@link Connection#commit}.
+   */
   private interface Commit {
     void of(Connection connection) throws SQLException;
   }
 
   private static DataSource atCommit(DataSource source, Commit commit) {
-    ClassLoader loader = LastCommitTest.class.getClassLoader();
+    ClassLoader loader = LastResourceCommitTest.class.getClassLoader();
     return (DataSource)
         Proxy.newProxyInstance(
             loader,
@@ -315,11 +328,13 @@ class LastCommitTest {
     var plan = new BranchPlan("other", "other", new byte[0]);
     var opening = Opening.held(List.of(plan), List.of(new byte[0]));
     var branches = new Branches(List.of(atLedger, atOther), Duration.ofSeconds(1));
-    return Commitment.protocol(Ending.PROTOCOL, Registration.LAZY, branches)
+    return Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, branches)
         .enlist(tx, opening.encode(), log.now());
   }
 
-  /** Nobody takes over between the decision and the commit that makes it durable. */
+  /**
+   * A takeover must not happen between inserting the decision and committing it.
+   */
   @Test
   @Tag("trap-30")
   void a_newer_epoch_waits_for_a_decision_that_is_being_committed() throws Exception {
@@ -346,7 +361,7 @@ class LastCommitTest {
   }
 
   @Test
-  void it_needs_a_log_that_is_in_a_database(@TempDir Path directory) {
+  void a_last_resource_requires_a_jdbc_log(@TempDir Path directory) {
     try (var files = FileTransactionLog.open(directory)) {
       assertThatThrownBy(() -> TwoPhaseCoordinator.open(files, "bank", atLedger))
           .isInstanceOf(IllegalArgumentException.class)

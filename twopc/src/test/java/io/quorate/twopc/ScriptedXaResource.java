@@ -10,55 +10,67 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
-/** An XA resource that answers as it is told to, and writes down what it was asked. */
-final class Scripted implements XAResource {
-  final List<String> asked = new ArrayList<>();
+/**
+ * A fake XA resource that records its calls and fails as scripted.
+ */
+final class ScriptedXaResource implements XAResource {
+  final List<String> calls = new ArrayList<>();
   final List<Xid> prepared = new ArrayList<>();
   private final Map<String, Integer> errors = new HashMap<>();
   private final Map<String, Thrown> failures = new HashMap<>();
   private int vote = XA_OK;
   private Runnable onPrepare = () -> {};
 
-  /** What a commit throws, after which the branch is no longer prepared. */
+  /**
+   * If set, a commit drops the prepared branch and throws this exception.
+   */
   @Nullable XAException vanishes;
 
-  /** Nobody gets an answer. */
-  volatile boolean away;
+  /**
+   * If true, every call fails with XAER_RMFAIL.
+   */
+  volatile boolean unavailable;
 
-  /** Answers a question with an error code, once. */
-  Scripted fails(String question, int code) {
-    errors.put(question, code);
+  /**
+   * Makes the next call of an operation fail with an XA error code.
+   */
+  ScriptedXaResource fails(String operation, int code) {
+    errors.put(operation, code);
     return this;
   }
 
   /** Throws something other than an XA error from a call, once. */
-  Scripted throwsAt(String question, Thrown kind) {
-    failures.put(question, kind);
+  ScriptedXaResource throwsAt(String operation, Thrown kind) {
+    failures.put(operation, kind);
     return this;
   }
 
-  /** Something happens while it prepares. */
-  Scripted whilePreparing(Runnable act) {
+  /**
+   * Runs a callback during each prepare.
+   */
+  ScriptedXaResource whilePreparing(Runnable act) {
     onPrepare = act;
     return this;
   }
 
-  /** Has only read. */
-  Scripted reads() {
+  /**
+   * Makes the resource vote read-only.
+   */
+  ScriptedXaResource votesReadOnly() {
     vote = XA_RDONLY;
     return this;
   }
 
-  private void ask(String question) throws XAException {
-    if (away) {
+  private void recordCall(String operation) throws XAException {
+    if (unavailable) {
       throw new XAException(XAException.XAER_RMFAIL);
     }
-    asked.add(question);
-    Thrown kind = failures.remove(question);
+    calls.add(operation);
+    Thrown kind = failures.remove(operation);
     if (kind != null) {
       throw kind.raise();
     }
-    Integer code = errors.remove(question);
+    Integer code = errors.remove(operation);
     if (code != null) {
       throw new XAException(code);
     }
@@ -66,17 +78,17 @@ final class Scripted implements XAResource {
 
   @Override
   public void start(Xid xid, int flags) throws XAException {
-    ask("start");
+    recordCall("start");
   }
 
   @Override
   public void end(Xid xid, int flags) throws XAException {
-    ask("end");
+    recordCall("end");
   }
 
   @Override
   public int prepare(Xid xid) throws XAException {
-    ask("prepare");
+    recordCall("prepare");
     onPrepare.run();
     if (vote == XA_OK) {
       prepared.add(xid);
@@ -92,24 +104,24 @@ final class Scripted implements XAResource {
     if (vanishes != null && !onePhase) {
       throw new XAException(XAException.XAER_NOTA);
     }
-    ask(onePhase ? "commit one phase" : "commit");
+    recordCall(onePhase ? "commit one phase" : "commit");
     prepared.remove(xid);
   }
 
   @Override
   public void rollback(Xid xid) throws XAException {
-    ask("rollback");
+    recordCall("rollback");
     prepared.remove(xid);
   }
 
   @Override
   public void forget(Xid xid) throws XAException {
-    ask("forget");
+    recordCall("forget");
   }
 
   @Override
   public Xid[] recover(int flag) throws XAException {
-    ask("recover");
+    recordCall("recover");
     return prepared.toArray(Xid[]::new);
   }
 
