@@ -11,34 +11,38 @@ import org.jspecify.annotations.Nullable;
  * coordinator.
  *
  * <pre>
- *   magic "TCC1" | length, participant | length, input | answer, if there is one
+ *   magic "TCC1" | length, participant | length, input | length or -1, response
  * </pre>
  *
  * @param participant the name of the participant that wrote the row
- * @param answer {@code null} where only the attempt is on record
+ * @param response the response of the try, or {@code null} for {@link TryMode#EXTERNAL}
  */
-record HeldPayload(String participant, byte[] input, byte @Nullable [] answer) {
+record HeldPayload(String participant, byte[] input, byte @Nullable [] response) {
   private static final int MAGIC = 0x54434331;
-  private static final int NO_ANSWER = -1;
+  private static final int NO_RESPONSE = -1;
 
-  /** Empty where only the attempt is on record. */
-  Optional<byte[]> answered() {
-    return Optional.ofNullable(answer);
+  /**
+   * Returns the try's response, or empty if the row was written before an external try ran.
+   */
+  Optional<byte[]> storedResponse() {
+    return Optional.ofNullable(response);
   }
 
   byte[] encode() {
     byte[] name = participant.getBytes(StandardCharsets.US_ASCII);
-    int answerLength = answer == null ? 0 : answer.length;
-    ByteBuffer out = ByteBuffer.allocate(16 + name.length + input.length + answerLength);
+    int responseLength = response == null ? 0 : response.length;
+    ByteBuffer out = ByteBuffer.allocate(16 + name.length + input.length + responseLength);
     out.putInt(MAGIC).putInt(name.length).put(name).putInt(input.length).put(input);
-    out.putInt(answer == null ? NO_ANSWER : answerLength);
-    if (answer != null) {
-      out.put(answer);
+    out.putInt(response == null ? NO_RESPONSE : responseLength);
+    if (response != null) {
+      out.put(response);
     }
     return out.array();
   }
 
-  /** Empty where the bytes were not written by a TCC participant. */
+  /**
+   * Decodes a row's content. Returns empty if it was not written by a TCC participant.
+   */
   static Optional<HeldPayload> decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     if (bytes.length < 16 || in.getInt() != MAGIC) {
@@ -49,7 +53,7 @@ record HeldPayload(String participant, byte[] input, byte @Nullable [] answer) {
       byte[] input = next(in, in.getInt());
       int length = in.getInt();
       return Optional.of(
-          new HeldPayload(participant, input, length == NO_ANSWER ? null : next(in, length)));
+          new HeldPayload(participant, input, length == NO_RESPONSE ? null : next(in, length)));
     } catch (BufferUnderflowException | NegativeArraySizeException foreign) {
       return Optional.empty();
     }

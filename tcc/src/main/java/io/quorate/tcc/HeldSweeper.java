@@ -79,29 +79,31 @@ public final class HeldSweeper implements AutoCloseable {
   public static HeldSweeper start(
       Inquiry inquiry, Duration lease, Participant<?, ?>... participants) {
     TccConfig.requireLease(requireNonNull(lease, "lease"));
-    List<JdbcBackend> swept = swept(Arrays.asList(participants));
-    if (swept.size() < participants.length || swept.isEmpty()) {
+    List<JdbcBackend> jdbcBackends = jdbcBackends(Arrays.asList(participants));
+    if (jdbcBackends.size() < participants.length || jdbcBackends.isEmpty()) {
       throw new IllegalArgumentException(
           "participants: %s (expected: at least one, each in a database)"
               .formatted(Arrays.toString(participants)));
     }
-    return started(new HeldSweeper(inquiry, lease, swept));
+    return started(new HeldSweeper(inquiry, lease, jdbcBackends));
   }
 
-  /** A sweeper for a coordinator's own participants in databases. */
+  /**
+   * Starts a sweeper for those of a coordinator's participants that use a database barrier.
+   */
   static HeldSweeper ofOwn(
       Inquiry inquiry, Duration lease, Collection<Participant<?, ?>> participants) {
-    return started(new HeldSweeper(inquiry, lease, swept(participants)));
+    return started(new HeldSweeper(inquiry, lease, jdbcBackends(participants)));
   }
 
-  private static List<JdbcBackend> swept(Collection<Participant<?, ?>> participants) {
-    List<JdbcBackend> swept = new ArrayList<>();
+  private static List<JdbcBackend> jdbcBackends(Collection<Participant<?, ?>> participants) {
+    List<JdbcBackend> jdbcBackends = new ArrayList<>();
     for (Participant<?, ?> participant : participants) {
       if (participant.backend() instanceof JdbcBackend backend) {
-        swept.add(backend);
+        jdbcBackends.add(backend);
       }
     }
-    return List.copyOf(swept);
+    return List.copyOf(jdbcBackends);
   }
 
   private static HeldSweeper started(HeldSweeper sweeper) {
@@ -121,11 +123,11 @@ public final class HeldSweeper implements AutoCloseable {
       for (JdbcBackend participant : participants) {
         try {
           released += sweep(participant);
-        } catch (Throwable away) {
-          // Its database is unavailable: the next sweep retries.
+        } catch (Throwable failure) {
+          // The participant's database may be unavailable. The next sweep retries.
           LOGGER.warn(
-              "sweep failed participant={} cause={}", participant.participant(), away.toString());
-          if (away instanceof InterruptedException) {
+              "sweep failed participant={} cause={}", participant.participant(), failure.toString());
+          if (failure instanceof InterruptedException) {
             Thread.currentThread().interrupt();
             return released;
           }
@@ -146,14 +148,15 @@ public final class HeldSweeper implements AutoCloseable {
         HeldPayload held = HeldPayload.decode(row.result()).orElse(null);
         if (held != null && held.participant().equals(participant.participant())) {
           try {
-            released += judge(participant, row, held) ? 1 : 0;
+            released += cancelIfOrphaned(participant, row, held) ? 1 : 0;
           } catch (Throwable failed) {
             if (failed instanceof InterruptedException
                 || Thread.currentThread().isInterrupted()
                 || loop.isClosed()) {
               throw failed;
             }
-            // The row stays for a later sweep or release, and must not block the rows after it.
+            // Leave the row for a later sweep, so that one failure does not block the rows after
+            // it.
             if (!hasFailed) {
               LOGGER.warn(
                   "sweep failed participant={} tx={} cause={}",
@@ -177,7 +180,7 @@ public final class HeldSweeper implements AutoCloseable {
     }
   }
 
-  private boolean judge(JdbcBackend participant, HeldBranch row, HeldPayload held)
+  private boolean cancelIfOrphaned(JdbcBackend participant, HeldBranch row, HeldPayload held)
       throws Exception {
     Inquiry.Finding finding = inquiry.ask(row.tx());
     if (finding.isOver(row.epoch())) {

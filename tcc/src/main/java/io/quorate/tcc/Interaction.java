@@ -14,14 +14,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The state that all scopes of one open transaction share. */
+/**
+ * The state that all scopes of one interactive transaction share.
+ */
 final class Interaction {
   private final TransactionRuntime runtime;
   private final ParticipantTable registry;
   private final PendingReservations awaited;
   private final TxId tx;
 
-  /** Of branches and scopes. */
+  /**
+   * The branch and scope names that are in use.
+   */
   private final Set<String> names = ConcurrentHashMap.newKeySet();
 
   Interaction(
@@ -36,7 +40,7 @@ final class Interaction {
     return tx;
   }
 
-  void take(String name) {
+  void claimName(String name) {
     if (names.size() >= ParticipantTable.BRANCHES_MAX) {
       throw new IllegalArgumentException(
           "%s: too many branches and scopes (expected: <= %d)"
@@ -48,30 +52,33 @@ final class Interaction {
     }
   }
 
-  /** Requests all together; one future for each, in their order. */
+  /**
+   * Adds the reservations in a single request, and returns their future responses in order.
+   */
   List<CompletableFuture<byte[]>> reserve(String scope, Reservation<?>... reservations) {
     List<BranchPlan> plans = registry.plans(scope, reservations);
-    plans.forEach(plan -> take(plan.name()));
-    List<CompletableFuture<byte[]>> answers = new ArrayList<>(plans.size());
+    plans.forEach(plan -> claimName(plan.name()));
+    List<CompletableFuture<byte[]>> responses = new ArrayList<>(plans.size());
     for (BranchPlan plan : plans) {
-      answers.add(awaited.expect(tx, plan.name(), registry.terms(plan.participant())));
+      responses.add(awaited.expect(tx, plan.name(), registry.terms(plan.participant())));
     }
-    CompletableFuture<Standing> asked = runtime.request(tx, new Ask.Add(plans).encode());
+    CompletableFuture<Standing> request = runtime.request(tx, new Ask.Add(plans).encode());
     CompletableFuture<Standing> unused =
-        asked.whenComplete(
+        request.whenComplete(
             (standing, refused) -> {
               if (refused != null) {
                 Refusal why = new Refusal(String.valueOf(refused.getMessage()));
-                answers.forEach(answer -> answer.completeExceptionally(why));
+                responses.forEach(response -> response.completeExceptionally(why));
               }
             });
-    return answers;
+    return responses;
   }
 
-  void letGo(String scope, Throwable cause) {
+  void cancelScope(String scope, Throwable cause) {
     String why = cause instanceof Refusal refusal ? refusal.reason() : cause.toString();
-    awaited.letGo(tx, scope, why);
-    // Refused where all of the transaction is being cancelled: that covers it.
+    awaited.cancelScope(tx, scope, why);
+    // The request is rejected if the whole transaction is being cancelled, which includes this
+    // scope.
     try {
       Standing unused = runtime.request(tx, new Ask.LetGo(scope).encode()).join();
     } catch (CompletionException | CoordinatorStoppedException cancelled) {

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Code behind a barrier: one row for each branch, in the participant's own database. */
+/**
+ * Runs a participant's code behind a {@link Barrier} in the participant's own database.
+ */
 final class JdbcBackend implements Backend {
   private static final Logger LOGGER = LoggerFactory.getLogger(Participant.class);
 
@@ -58,15 +60,16 @@ final class JdbcBackend implements Backend {
   }
 
   /**
-   * Cancels an orphaned reservation under the epoch that called for it last; refused if a newer one
-   * has called meanwhile.
+   * Cancels an orphaned reservation under the epoch that was read from its row. The barrier rejects the cancel if a newer epoch has called since, which protects a new run of the same transaction.
    */
   boolean cancelHeld(HeldBranch row, HeldPayload held) throws Exception {
-    Verdict verdict = perform(ref(row, Phase.CANCEL), held.input(), held.answer());
+    Verdict verdict = perform(ref(row, Phase.CANCEL), held.input(), held.response());
     return verdict instanceof Verdict.Ok;
   }
 
-  /** Marks a row as confirmed and does nothing else: an operator has to check the reservation. */
+  /**
+   * Marks a row as confirmed without running the participant's code, so that no later sweep cancels it. An operator has to check the reservation. Returns whether this call changed the row.
+   */
   boolean closeHeld(HeldBranch row) {
     AtomicBoolean open = new AtomicBoolean();
     Verdict verdict =
@@ -93,85 +96,95 @@ final class JdbcBackend implements Backend {
   @Override
   public Verdict perform(BranchRef ref, byte[] input, byte @Nullable [] held) throws Exception {
     if (ref.phase() != Phase.TRY) {
-      // Without the answer of the try, the row has to be read first.
+      // If the try's response is missing, it must be read from the row, which rules out the fast
+      // path.
       SqlWork<byte[]> finish = connection -> finish(connection, ref, input, held);
       SqlWork<byte[]> code = mode == TryMode.EXTERNAL ? (ExternalWork) finish::on : finish;
       return barrier.execute(dataSource, ref, held == null ? code : work(ref, input, held, code));
     }
     return switch (mode) {
       case TRANSACTIONAL -> {
-        SqlWork<byte[]> code = connection -> kept(input, run(ref, input, null, connection));
-        yield answered(barrier.execute(dataSource, ref, work(ref, input, null, code)));
+        SqlWork<byte[]> code = connection -> encodeRow(input, run(ref, input, null, connection));
+        yield unwrapResponse(barrier.execute(dataSource, ref, work(ref, input, null, code)));
       }
-      case EXTERNAL -> reserveElsewhere(ref, input);
+      case EXTERNAL -> reserveExternally(ref, input);
     };
   }
 
-  private byte[] kept(byte[] input, byte @Nullable [] answer) {
-    return new HeldPayload(participant, input, answer).encode();
+  private byte[] encodeRow(byte[] input, byte @Nullable [] response) {
+    return new HeldPayload(participant, input, response).encode();
   }
 
-  /** The work to run in the barrier: the participant's code, or its statements. */
+  /**
+   * Returns the statements of an {@link SqlResource} for the fast path, or otherwise {@code code}.
+   */
   private SqlWork<byte[]> work(
       BranchRef ref, byte[] input, byte @Nullable [] held, SqlWork<byte[]> code) {
     try {
       Optional<SqlChanges> changes =
-          this.code.changes(ref, input, held, answer -> kept(input, answer));
+          this.code.changes(ref, input, held, response -> encodeRow(input, response));
       return changes.isPresent() ? changes.get() : code;
     } catch (Refusal refusal) {
-      // Thrown again after the barrier, which keeps the refusal.
+      // Fall back to the code, which throws the refusal again where the barrier can record it.
       return code;
     }
   }
 
-  /** Reads the try's answer from the row where the caller does not pass it. */
+  /**
+   * Runs a confirm or cancel. Reads the try's response from the row if {@code held} is null.
+   */
   private byte[] finish(Connection connection, BranchRef ref, byte[] input, byte @Nullable [] held)
       throws SQLException {
-    byte[] answer = held;
-    if (answer == null) {
-      answer =
+    byte[] response = held;
+    if (response == null) {
+      response =
           rows.answer(connection, ref.tx(), ref.branch())
               .flatMap(HeldPayload::decode)
-              .flatMap(HeldPayload::answered)
+              .flatMap(HeldPayload::storedResponse)
               .orElse(null);
     }
-    return run(ref, input, answer, mode == TryMode.TRANSACTIONAL ? connection : null);
+    return run(ref, input, response, mode == TryMode.TRANSACTIONAL ? connection : null);
   }
 
-  private Verdict reserveElsewhere(BranchRef ref, byte[] input) throws Exception {
-    byte[] attempt = kept(input, null);
+  /**
+   * Runs a try whose effect is outside the database and cannot commit together with the row.
+   * 
+   * <p>No reservation may outlive a cancelled branch. The row is therefore committed first, so that a cancel runs the participant's code even after a crash during the try. It is checked again afterwards, because a concurrent cancel may have run before the reservation existed.
+   */
+  private Verdict reserveExternally(BranchRef ref, byte[] input) throws Exception {
+    byte[] attempt = encodeRow(input, null);
     Verdict begun = barrier.execute(dataSource, ref, connection -> attempt);
     if (!(begun instanceof Verdict.Ok(byte[] row))) {
       return begun;
     }
-    byte[] answer;
+    byte[] response;
     try {
-      answer = code.run(ref, input, null, null);
+      response = code.run(ref, input, null, null);
     } catch (Refusal refusal) {
-      return refusedElsewhere(ref, refusal, isSame(row, attempt));
+      return onExternalRefusal(ref, refusal, isFirstAttempt(row, attempt));
     } catch (Throwable failed) {
       Verdict.Unknown verdict = Verdict.Unknown.of(failed);
       if (!verdict.isNotSent()) {
         throw failed;
       }
-      // Repeated like any call that was not sent, but the row is open and needs a cancel.
+      // Retry without counting an attempt. Reporting "not sent" would let the coordinator skip the
+      // cancel, which the committed row now needs.
       return Verdict.Unknown.inProgress(verdict.cause());
     }
-    // A cancel may have run meanwhile, and found nothing to undo.
-    Verdict still = barrier.execute(dataSource, ref, connection -> attempt);
-    if (still instanceof Verdict.No) {
-      undoLate(ref, input, answer);
+    // A cancel may have run in the meantime and found nothing to undo.
+    Verdict recheck = barrier.execute(dataSource, ref, connection -> attempt);
+    if (recheck instanceof Verdict.No) {
+      undoLate(ref, input, response);
     }
-    return still instanceof Verdict.Ok ? new Verdict.Ok(answer) : still;
+    return recheck instanceof Verdict.Ok ? new Verdict.Ok(response) : recheck;
   }
 
   /**
-   * Undoes a reservation that was made after its cancel: for the coordinator the branch is
-   * cancelled already.
+   * Undoes a reservation that completed after its cancel. The coordinator will not cancel again.
    */
-  private void undoLate(BranchRef ref, byte[] input, byte[] answer) throws Exception {
+  private void undoLate(BranchRef ref, byte[] input, byte[] response) throws Exception {
     try {
-      byte[] unused = code.run(cancelOf(ref), input, answer, null);
+      byte[] unused = code.run(cancelOf(ref), input, response, null);
     } catch (Throwable stranded) {
       LOGGER.error("late reservation not undone: undo it by hand ref={}", ref, stranded);
       throw stranded;
@@ -179,10 +192,9 @@ final class JdbcBackend implements Backend {
   }
 
   /**
-   * A refusal is definite only if no earlier attempt can still have its effect; otherwise the
-   * branch has to be cancelled.
+   * Handles the refusal of an external try. The coordinator does not cancel a refused branch, so the refusal is reported only if no earlier attempt can still take effect, and only after the row has been closed. Otherwise the verdict is unknown, so that an abort cancels the branch.
    */
-  private Verdict refusedElsewhere(BranchRef ref, Refusal refusal, boolean first) {
+  private Verdict onExternalRefusal(BranchRef ref, Refusal refusal, boolean first) {
     if (!first) {
       return new Verdict.Unknown(
           "refused after an attempt whose outcome is not known: " + refusal.reason());
@@ -193,9 +205,11 @@ final class JdbcBackend implements Backend {
         : new Verdict.Unknown("refused, but its row is still open: " + refusal.reason());
   }
 
-  /** A row that this very call has written is answered by the array it was written from. */
-  @SuppressWarnings("ReferenceEquality") // An equal array may be that of an earlier attempt.
-  private static boolean isSame(byte[] row, byte[] attempt) {
+  /**
+   * Returns whether this call created the row. The barrier returns the work's own array in that case, and a copy from the database for a duplicate.
+   */
+  @SuppressWarnings("ReferenceEquality") // An earlier attempt stored an equal array.
+  private static boolean isFirstAttempt(byte[] row, byte[] attempt) {
     return row == attempt;
   }
 
@@ -204,18 +218,22 @@ final class JdbcBackend implements Backend {
         ref.tx(), ref.branch(), Phase.CANCEL, ref.attempt(), ref.epoch(), ref.startedAt());
   }
 
-  /** The code's answer instead of the whole row. */
-  private static Verdict answered(Verdict verdict) {
+  /**
+   * Replaces the {@link HeldPayload} in a successful verdict with the response that it contains.
+   */
+  private static Verdict unwrapResponse(Verdict verdict) {
     if (!(verdict instanceof Verdict.Ok(byte[] row))) {
       return verdict;
     }
-    Optional<byte[]> answer = HeldPayload.decode(row).flatMap(HeldPayload::answered);
-    return answer.isPresent()
-        ? new Verdict.Ok(answer.get())
+    Optional<byte[]> response = HeldPayload.decode(row).flatMap(HeldPayload::storedResponse);
+    return response.isPresent()
+        ? new Verdict.Ok(response.get())
         : new Verdict.Unknown("the branch's row was written by another kind of participant");
   }
 
-  /** An exception from the code passes through the barrier, which rolls back. */
+  /**
+   * Runs the participant's code, wrapping checked exceptions that {@link SqlWork} cannot throw.
+   */
   private byte[] run(
       BranchRef ref, byte[] input, byte @Nullable [] held, @Nullable Connection connection)
       throws SQLException {

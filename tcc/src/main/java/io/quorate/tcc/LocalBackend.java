@@ -5,7 +5,9 @@ import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import org.jspecify.annotations.Nullable;
 
-/** Code of this process, without a barrier. */
+/**
+ * Calls an in-process {@link Resource} directly, without a barrier.
+ */
 record LocalBackend(Payloads<?, ?> code) implements Backend {
 
   @Override

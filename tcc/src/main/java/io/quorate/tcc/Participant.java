@@ -39,13 +39,13 @@ public final class Participant<I, R> {
   private final Codec<R> answer;
   private final Terms terms;
   private final Backend backend;
-  private final boolean asks;
+  private final boolean queriesOutcomes;
   private final Optional<CallLimit> slots;
   private final Duration patience;
 
   Participant(
-      String name, Codec<I> input, Codec<R> answer, Terms terms, Backend backend, boolean asks) {
-    this(name, input, answer, terms, backend, asks, Optional.empty(), Deferral.PATIENCE);
+      String name, Codec<I> input, Codec<R> answer, Terms terms, Backend backend, boolean queriesOutcomes) {
+    this(name, input, answer, terms, backend, queriesOutcomes, Optional.empty(), Deferral.PATIENCE);
   }
 
   private Participant(
@@ -54,7 +54,7 @@ public final class Participant<I, R> {
       Codec<R> answer,
       Terms terms,
       Backend backend,
-      boolean asks,
+      boolean queriesOutcomes,
       Optional<CallLimit> slots,
       Duration patience) {
     this.name = name;
@@ -62,7 +62,7 @@ public final class Participant<I, R> {
     this.answer = answer;
     this.terms = terms;
     this.backend = backend;
-    this.asks = asks;
+    this.queriesOutcomes = queriesOutcomes;
     this.slots = slots;
     this.patience = patience;
   }
@@ -103,7 +103,9 @@ public final class Participant<I, R> {
     return name;
   }
 
-  /** The rules of {@link BranchRef}, before a transaction depends on them. */
+  /**
+   * Validates a branch name by the rules of {@link BranchRef}, before a transaction logs it.
+   */
   static void requireBranch(String name) {
     new BranchRef(new TxId("any"), name, Phase.TRY, 1, Epoch.NONE, Instant.EPOCH);
   }
@@ -115,7 +117,7 @@ public final class Participant<I, R> {
    */
   public Participant<I, R> on(Terms others) {
     return new Participant<>(
-        name, input, answer, requireNonNull(others, "others"), backend, asks, slots, patience);
+        name, input, answer, requireNonNull(others, "others"), backend, queriesOutcomes, slots, patience);
   }
 
   /**
@@ -135,7 +137,7 @@ public final class Participant<I, R> {
    */
   public Participant<I, R> atMost(int calls) {
     return new Participant<>(
-        name, input, answer, terms, backend, asks, Optional.of(new CallLimit(calls)), patience);
+        name, input, answer, terms, backend, queriesOutcomes, Optional.of(new CallLimit(calls)), patience);
   }
 
   /**
@@ -146,7 +148,7 @@ public final class Participant<I, R> {
    */
   public Participant<I, R> patience(Duration time) {
     Duration checked = Deferral.requirePatience("participant " + name, time);
-    return new Participant<>(name, input, answer, terms, backend, asks, slots, checked);
+    return new Participant<>(name, input, answer, terms, backend, queriesOutcomes, slots, checked);
   }
 
   Duration patience() {
@@ -195,8 +197,8 @@ public final class Participant<I, R> {
     return backend;
   }
 
-  boolean asks() {
-    return asks;
+  boolean queriesOutcomes() {
+    return queriesOutcomes;
   }
 
   @Override

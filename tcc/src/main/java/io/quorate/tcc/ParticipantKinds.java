@@ -30,8 +30,8 @@ public final class ParticipantKinds<I, R> {
     this.answer = answer;
   }
 
-  private Participant<I, R> of(Backend backend, boolean asks) {
-    return new Participant<>(name, input, answer, Terms.defaults(), backend, asks);
+  private Participant<I, R> of(Backend backend, boolean queriesOutcomes) {
+    return new Participant<>(name, input, answer, Terms.defaults(), backend, queriesOutcomes);
   }
 
   private Payloads<I, R> typed(Resource<I, R> resource) {
@@ -115,8 +115,7 @@ public final class ParticipantKinds<I, R> {
   }
 
   /**
-   * An answer that cannot be decoded, a proxy's page for example, counts as unknown: the try is
-   * repeated.
+   * Throws if a try's response is too large or cannot be decoded, such as a proxy's error page. The outcome of the try then counts as unknown.
    */
   private Verdict checked(Phase phase, Verdict verdict) {
     if (phase == Phase.TRY && verdict instanceof Verdict.Ok(byte[] bytes)) {

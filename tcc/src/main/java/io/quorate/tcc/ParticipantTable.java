@@ -20,15 +20,18 @@ import org.jspecify.annotations.Nullable;
 final class ParticipantTable implements Participants {
 
   /**
-   * With as many answers of the longest kind and the longest value, the decision still fits into
-   * one record of every log.
+   * The maximum number of branches. Even with responses and a return value of the maximum size, the decision then fits into one record of every log implementation.
    */
   static final int BRANCHES_MAX = 128;
 
-  /** The inputs of branches that are reserved together share a record. */
+  /**
+   * The maximum total size of inputs that are reserved together, and thus share a log record.
+   */
   static final int INPUT_BYTES_MAX = 3 << 20;
 
-  /** What an interactive transaction returns is in the decision, beside the answers. */
+  /**
+   * The maximum size of an interactive transaction's return value, which the decision includes.
+   */
   static final int VALUE_BYTES_MAX = 1 << 20;
 
   private final Map<String, Participant<?, ?>> byName = new TreeMap<>();
@@ -45,7 +48,9 @@ final class ParticipantTable implements Participants {
     }
   }
 
-  /** The participants of these reservations. */
+  /**
+   * Returns a table of the participants that these reservations use.
+   */
   static ParticipantTable of(Reservation<?>... reservations) {
     Map<String, Participant<?, ?>> each = new TreeMap<>();
     for (Reservation<?> reservation : reservations) {
@@ -100,10 +105,8 @@ final class ParticipantTable implements Participants {
   }
 
   /**
-   * The branches that reservations ask for together.
-   *
-   * @throws IllegalArgumentException one has no registered participant or too long a name, or they
-   *     are none, too many or too long together
+   * Validates a batch of reservations and converts them to branches in the given scope.
+   * @throws IllegalArgumentException if a participant is not registered, a branch name is too long, or the batch is empty or exceeds a limit
    */
   List<BranchPlan> plans(String scope, Reservation<?>... reservations) {
     if (reservations.length == 0 || reservations.length > BRANCHES_MAX) {

@@ -11,11 +11,15 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Calls typed code with bytes. */
+/**
+ * Adapts a typed {@link Resource} to the encoded inputs and responses that the protocol uses.
+ */
 record Payloads<I, R>(Codec<I> input, Codec<R> answer, Resource<I, R> resource) {
   private static final byte[] NOTHING = new byte[0];
 
-  /** Runs the method of the call's phase; its answer, which only a try has. */
+  /**
+   * Calls the resource for the given phase. Returns the encoded response of a try, or no bytes.
+   */
   byte[] run(BranchRef ref, byte[] bytes, byte @Nullable [] held, @Nullable Connection connection)
       throws Exception {
     I typed = input.decode(bytes);
@@ -39,12 +43,11 @@ record Payloads<I, R>(Codec<I> input, Codec<R> answer, Resource<I, R> resource) 
   }
 
   /**
-   * The same as statements, where they are all there is to it.
-   *
-   * @param kept makes of a try's answer what its row keeps
+   * Returns the statements for a call, or empty if the resource is not an {@link SqlResource}.
+   * @param encodeRow converts a try's response to the content of the barrier row
    */
   Optional<SqlChanges> changes(
-      BranchRef ref, byte[] bytes, byte @Nullable [] held, UnaryOperator<byte[]> kept) {
+      BranchRef ref, byte[] bytes, byte @Nullable [] held, UnaryOperator<byte[]> encodeRow) {
     if (!(resource instanceof SqlCode<I, R> code)) {
       return Optional.empty();
     }
@@ -53,7 +56,7 @@ record Payloads<I, R>(Codec<I> input, Codec<R> answer, Resource<I, R> resource) 
     SqlChanges changes = code.changes(ref.phase(), call, typed);
     return Optional.of(
         ref.phase() == Phase.TRY
-            ? changes.answering(kept.apply(encoded(code.resource().answer(call, typed))))
+            ? changes.answering(encodeRow.apply(encoded(code.resource().answer(call, typed))))
             : changes);
   }
 
@@ -72,7 +75,9 @@ record Payloads<I, R>(Codec<I> input, Codec<R> answer, Resource<I, R> resource) 
     }
   }
 
-  /** All answers of a transaction share one record. */
+  /**
+   * Enforces the response size limit, which exists because all responses share one log record.
+   */
   static byte[] bounded(byte[] answer) {
     if (answer.length > Participant.ANSWER_BYTES_MAX) {
       throw new UnstorableResultException(

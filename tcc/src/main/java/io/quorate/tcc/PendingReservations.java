@@ -16,13 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The reservations that interactive transactions wait for. Their code gets only answers that the
- * protocol has accepted: one that came after its timeout does not count.
+ * Tracks the reservations that interactive transactions are waiting for. The futures are completed from protocol events, so that application code never sees a response that the protocol has discarded, such as one that arrived after its timeout.
  */
 final class PendingReservations implements TxObserver {
   private final Map<TxId, Map<String, Reserving>> open = new ConcurrentHashMap<>();
 
-  private record Reserving(Terms terms, CompletableFuture<byte[]> answer) {}
+  private record Reserving(Terms terms, CompletableFuture<byte[]> response) {}
 
   void begin(TxId tx) {
     open.put(tx, new ConcurrentHashMap<>());
@@ -31,45 +30,43 @@ final class PendingReservations implements TxObserver {
   void end(TxId tx, String why) {
     Map<String, Reserving> left = open.remove(tx);
     if (left != null) {
-      letGo(left, "", why);
+      cancelScope(left, "", why);
     }
   }
 
   /**
-   * The future answer of a branch that is about to be called; it fails with a {@link Refusal} if
-   * the branch will not be held.
+   * Registers a branch before it is called, and returns its future response. The future fails with a {@link Refusal} if the try fails or its scope is cancelled.
    */
   CompletableFuture<byte[]> expect(TxId tx, String branch, Terms terms) {
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
     Map<String, Reserving> branches = open.get(tx);
     if (branches == null) {
-      answer.completeExceptionally(new Refusal("transaction " + tx + " is over"));
+      response.completeExceptionally(new Refusal("transaction " + tx + " is over"));
     } else {
-      branches.put(branch, new Reserving(terms, answer));
+      branches.put(branch, new Reserving(terms, response));
       if (!open.containsKey(tx)) {
-        letGo(branches, "", "transaction " + tx + " is over");
+        cancelScope(branches, "", "transaction " + tx + " is over");
       }
     }
-    return answer;
+    return response;
   }
 
   /**
-   * Fails the waiting reservations of a scope whose branches are cancelled; of all, where it is
-   * empty.
+   * Fails the pending reservations of a cancelled scope, or all of them if {@code scope} is empty.
    */
-  void letGo(TxId tx, String scope, String why) {
+  void cancelScope(TxId tx, String scope, String why) {
     Map<String, Reserving> branches = open.get(tx);
     if (branches != null) {
-      letGo(branches, scope, why);
+      cancelScope(branches, scope, why);
     }
   }
 
-  private static void letGo(Map<String, Reserving> branches, String scope, String why) {
+  private static void cancelScope(Map<String, Reserving> branches, String scope, String why) {
     String prefix = scope.isEmpty() ? "" : scope + BranchPlan.SCOPE_SEPARATOR;
     branches.forEach(
         (branch, reserving) -> {
           if (branch.startsWith(prefix)) {
-            reserving.answer.completeExceptionally(new Refusal(why));
+            reserving.response.completeExceptionally(new Refusal(why));
           }
         });
   }
@@ -84,28 +81,30 @@ final class PendingReservations implements TxObserver {
         && ref.phase() == Phase.TRY) {
       Reserving reserving = branches.get(ref.branch());
       if (reserving != null) {
-        answered(branches, reserving, ref, verdict);
+        onTryResponse(branches, reserving, ref, verdict);
       }
     } else if (event instanceof TxEvent.Decided(TxId tx, boolean forward, String why) && !forward) {
-      letGo(branches, "", why);
+      cancelScope(branches, "", why);
     }
   }
 
-  /** A branch that will not be held fails its whole scope, as in the protocol. */
-  private static void answered(
+  /**
+   * Handles the response to a try. As in the protocol, a failed try fails its whole scope.
+   */
+  private static void onTryResponse(
       Map<String, Reserving> branches, Reserving reserving, BranchRef ref, Verdict verdict) {
     String branch = ref.branch();
     String scope = branch.substring(0, Math.max(0, branch.lastIndexOf(BranchPlan.SCOPE_SEPARATOR)));
     switch (verdict) {
-      case Verdict.Ok(byte[] answer) -> reserving.answer.complete(answer);
-      case Verdict.No(String reason) -> letGo(branches, scope, branch + " refused: " + reason);
+      case Verdict.Ok(byte[] response) -> reserving.response.complete(response);
+      case Verdict.No(String reason) -> cancelScope(branches, scope, branch + " refused: " + reason);
       case Verdict.Conflict(String fact) ->
-          letGo(branches, scope, branch + " is in conflict: " + fact);
+          cancelScope(branches, scope, branch + " is in conflict: " + fact);
       case Verdict.Unknown unknown -> {
         boolean isLast = !reserving.terms.tries().allowsAfter(ref.attempt());
         if (UnstorableResultException.isReportedBy(unknown)
             || (isLast && !Deferral.appliesTo(unknown))) {
-          letGo(branches, scope, branch + " has no known outcome: " + unknown.cause());
+          cancelScope(branches, scope, branch + " has no known outcome: " + unknown.cause());
         }
       }
       case Verdict.Ongoing ongoing -> {}

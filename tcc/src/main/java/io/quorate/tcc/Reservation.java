@@ -43,7 +43,9 @@ public final class Reservation<R> {
     return input.length;
   }
 
-  /** As a branch within a scope; the scope's name ends with its separator, or is empty. */
+  /**
+   * Returns the plan of this branch. {@code scope} is empty or ends with the scope separator.
+   */
   BranchPlan within(String scope) {
     return new BranchPlan(scope + name, participant.name(), input);
   }

@@ -121,7 +121,7 @@ public final class TccCoordinator implements AutoCloseable {
    * {@link TccConfig#lease}, so that every replica can respond to an inquiry.
    *
    * <p>While a coordinator holds the log alone, which one always does on H2, the others stand by,
-   * and new transactions fail with {@link CoordinatorStoppedException}. So they do for a moment
+   * and new transactions fail with {@link CoordinatorStoppedException}. The same happens briefly
    * while a fenced replica rejoins.
    *
    * @throws io.quorate.core.tx.log.LogUnavailableException if the database is unavailable, or lacks
@@ -130,7 +130,7 @@ public final class TccCoordinator implements AutoCloseable {
   public static TccCoordinator share(
       JoinableLog log, TccConfig config, Participant<?, ?>... participants) {
     ParticipantTable registry = new ParticipantTable(participants);
-    requireAsking(config, registry);
+    requireOutcomeQueries(config, registry);
     PendingReservations awaited = new PendingReservations();
     // An interactive transaction has to stay with the replica that runs its code.
     RuntimeConfig pinned =
@@ -150,15 +150,15 @@ public final class TccCoordinator implements AutoCloseable {
   }
 
   private static TransactionProtocol<?> protocol(TccConfig config, ParticipantTable registry) {
-    requireAsking(config, registry);
+    requireOutcomeQueries(config, registry);
     Registration registration = config.lease() == null ? Registration.FORCED : Registration.LAZY;
     return Commitment.protocol(PROTOCOL, registration, registry);
   }
 
-  private static void requireAsking(TccConfig config, ParticipantTable registry) {
+  private static void requireOutcomeQueries(TccConfig config, ParticipantTable registry) {
     if (config.lease() != null) {
       for (Participant<?, ?> participant : registry.all()) {
-        if (!participant.asks()) {
+        if (!participant.queriesOutcomes()) {
           throw new IllegalArgumentException(
               ("participant %s: does not ask for outcomes (expected: one that does, see"
                       + " Participant.asking, for a lease of %s)")
@@ -267,32 +267,32 @@ public final class TccCoordinator implements AutoCloseable {
     requireNonNull(returned, "returned");
     requireNonNull(work, "work");
     byte[] opening = new Opening(config.requireTimeout(timeout), List.of(), false).encode();
-    CompletableFuture<Boolean> mine = new CompletableFuture<>();
-    CompletableFuture<Outcome<byte[]>> answer =
-        runtime.get().start(PROTOCOL, id, opening, () -> mine.complete(true));
-    CompletableFuture<Outcome<byte[]>> told =
-        answer.whenComplete((outcome, refused) -> mine.complete(false));
-    if (isBegunHere(id, mine, timeout)) {
+    CompletableFuture<Boolean> begunHere = new CompletableFuture<>();
+    CompletableFuture<Outcome<byte[]>> result =
+        runtime.get().start(PROTOCOL, id, opening, () -> begunHere.complete(true));
+    CompletableFuture<Outcome<byte[]>> derived =
+        result.whenComplete((outcome, refused) -> begunHere.complete(false));
+    if (isBegunHere(id, begunHere, timeout)) {
       awaited.begin(id);
       CompletableFuture<?> unused =
-          told.whenComplete(
+          derived.whenComplete(
               (outcome, lost) ->
                   awaited.end(id, "transaction " + id + ": its outcome is not known here"));
-      decide(id, returned, work);
+      runWork(id, returned, work);
     }
-    // Until it is known who has begun it, the wait must go on: that caller has to give it up.
+    // If the start is still pending, wait on the derived future. Abandoning the original would
+    // complete begunHere with false, and a transaction that begins later would not be cancelled.
     return OutcomeFutures.mapValue(
-        await(id, mine.isDone() ? answer : told, timeout),
+        await(id, begunHere.isDone() ? result : derived, timeout),
         done -> TccResults.decode(done).value(returned));
   }
 
   /**
-   * Whether this very call has begun the transaction. If it cannot wait for that, the code does not
-   * run.
+   * Returns whether this call began the transaction, and so must run its code. After a timeout or interrupt it returns false, and arranges to cancel the transaction if this call still begins it.
    */
-  private boolean isBegunHere(TxId id, CompletableFuture<Boolean> mine, Duration timeout) {
+  private boolean isBegunHere(TxId id, CompletableFuture<Boolean> begunHere, Duration timeout) {
     try {
-      return mine.get(timeout.plus(config.patience()).toNanos(), TimeUnit.NANOSECONDS);
+      return begunHere.get(timeout.plus(config.patience()).toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException notYet) {
@@ -302,17 +302,17 @@ public final class TccCoordinator implements AutoCloseable {
       throw new CompletionException(impossible.getCause());
     }
     CompletableFuture<Void> unused =
-        mine.thenAcceptAsync(
+        begunHere.thenAcceptAsync(
             begun -> {
               if (begun) {
-                giveUp(id, "its caller stopped waiting before anything was reserved");
+                requestCancel(id, "its caller stopped waiting before anything was reserved");
               }
             },
             task -> Thread.startVirtualThread(task));
     return false;
   }
 
-  private <T> void decide(TxId id, Codec<T> returned, TccWork<T> work) {
+  private <T> void runWork(TxId id, Codec<T> returned, TccWork<T> work) {
     byte[] value;
     try {
       value =
@@ -324,10 +324,10 @@ public final class TccCoordinator implements AutoCloseable {
                 .formatted(value.length, ParticipantTable.VALUE_BYTES_MAX));
       }
     } catch (Refusal refusal) {
-      giveUp(id, refusal.reason());
+      requestCancel(id, refusal.reason());
       return;
     } catch (Error broken) {
-      giveUp(id, CallbackFailures.printable(broken).toString());
+      requestCancel(id, CallbackFailures.printable(broken).toString());
       throw broken;
     } catch (Throwable raw) {
       Throwable failed = CallbackFailures.printable(raw);
@@ -335,18 +335,20 @@ public final class TccCoordinator implements AutoCloseable {
       if (failed instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
-      giveUp(id, failed.toString());
+      requestCancel(id, failed.toString());
       return;
     }
-    ignoring(() -> runtime.get().request(id, new Ask.Close(TccResults.returned(value)).encode()));
+    fireAndForget(() -> runtime.get().request(id, new Ask.Close(TccResults.returned(value)).encode()));
   }
 
-  private void giveUp(TxId id, String why) {
-    ignoring(() -> runtime.get().cancel(id, why));
+  private void requestCancel(TxId id, String why) {
+    fireAndForget(() -> runtime.get().cancel(id, why));
   }
 
-  /** A request that comes too late is answered by the outcome. */
-  private static void ignoring(Supplier<CompletableFuture<Standing>> request) {
+  /**
+   * Sends a request without waiting for it. The transaction's outcome shows whether it took effect.
+   */
+  private static void fireAndForget(Supplier<CompletableFuture<Standing>> request) {
     try {
       CompletableFuture<Standing> unused = request.get();
     } catch (CoordinatorStoppedException stopped) {
@@ -355,38 +357,39 @@ public final class TccCoordinator implements AutoCloseable {
   }
 
   private Outcome<byte[]> await(
-      TxId id, CompletableFuture<Outcome<byte[]>> answer, Duration timeout)
+      TxId id, CompletableFuture<Outcome<byte[]>> result, Duration timeout)
       throws LogFullException {
     if (Thread.currentThread().isInterrupted()) {
-      OutcomeFutures.abandon(answer);
-      return waiting(id);
+      OutcomeFutures.abandon(result);
+      return pendingFromMemory(id);
     }
     return OutcomeFutures.await(
-        answer,
+        result,
         timeout.plus(config.patience()),
-        () -> Thread.currentThread().isInterrupted() ? waiting(id) : known(id));
+        () -> Thread.currentThread().isInterrupted() ? pendingFromMemory(id) : currentOutcome(id));
   }
 
   /**
-   * The interim outcome of a transaction that takes long: its direction, and the branches it waits
-   * for.
+   * Returns the current outcome after the wait has timed out, from memory if the log is unavailable.
    */
-  private Outcome<byte[]> known(TxId id) {
-    Outcome<byte[]> unknown = waiting(id);
+  private Outcome<byte[]> currentOutcome(TxId id) {
+    Outcome<byte[]> unknown = pendingFromMemory(id);
     try {
       return runtime.outcome(id).orElse(unknown);
-    } catch (LogUnavailableException | IllegalStateException away) {
+    } catch (LogUnavailableException | IllegalStateException unavailable) {
       return unknown;
     }
   }
 
-  /** Returns the standing from memory. A rollback is not reported, as it may not be durable yet. */
-  private Outcome<byte[]> waiting(TxId id) {
-    Outcome<byte[]> known = runtime.pending(id);
-    return known instanceof Outcome.Pending<byte[]> pending
+  /**
+   * Returns the in-memory progress. A rollback is not reported, as it may not be durable yet.
+   */
+  private Outcome<byte[]> pendingFromMemory(TxId id) {
+    Outcome<byte[]> currentOutcome = runtime.pending(id);
+    return currentOutcome instanceof Outcome.Pending<byte[]> pending
             && pending.direction() == Outcome.Direction.BACKWARD
         ? new Outcome.Pending<>(id, Outcome.Direction.UNDECIDED, pending.waitingFor())
-        : known;
+        : currentOutcome;
   }
 
   /**
@@ -402,7 +405,9 @@ public final class TccCoordinator implements AutoCloseable {
    * TxHttp.inquiry} instead.
    */
   public Inquiry.Finding ask(TxId id) {
-    long epoch = epoch().number(); // First, because the epoch of a replica grows.
+    // Read the epoch before the outcome. A replica's epoch can grow, and a stale "unknown" paired
+    // with a newer epoch could make a participant cancel a live reservation.
+    long epoch = epoch().number();
     return Inquiry.Finding.of(runtime.outcome(id), epoch);
   }
 

@@ -11,7 +11,9 @@ import java.util.Optional;
  * The responses to a transaction's reservations, and the value that its code returned. Immutable.
  */
 public final class TccResults implements OutcomeValue {
-  /** What an interactive transaction returns begins with it; {@link Answers} begin otherwise. */
+  /**
+   * The tag that distinguishes an interactive transaction's return value from {@link Answers}.
+   */
   private static final byte VALUE = 'V';
 
   private final Map<String, byte[]> answers;
@@ -26,7 +28,9 @@ public final class TccResults implements OutcomeValue {
     return new TccResults(Map.copyOf(answers), new byte[0]);
   }
 
-  /** The bytes of a value as the log keeps it. */
+  /**
+   * Prefixes an encoded return value with its tag, for storage in the log.
+   */
   static byte[] returned(byte[] value) {
     byte[] marked = new byte[value.length + 1];
     marked[0] = VALUE;
@@ -34,7 +38,9 @@ public final class TccResults implements OutcomeValue {
     return marked;
   }
 
-  /** What the log keeps of a transaction that is done. */
+  /**
+   * Decodes the result of a committed transaction.
+   */
   static TccResults decode(byte[] done) {
     return done.length > 0 && done[0] == VALUE
         ? new TccResults(Map.of(), done)

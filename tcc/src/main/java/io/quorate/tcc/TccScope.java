@@ -86,18 +86,18 @@ public final class TccScope {
   @SuppressWarnings("NullAway") // Returns null only to a caller whose own work returns null.
   public <T> T scope(String name, TccWork<T> work) throws Exception {
     String path = prefix + Participant.requireName("scope", name);
-    interaction.take(path);
+    interaction.claimName(path);
     try {
       return work.run(new TccScope(interaction, path + BranchPlan.SCOPE_SEPARATOR));
     } catch (Throwable failed) {
-      interaction.letGo(path, failed);
+      interaction.cancelScope(path, failed);
       throw failed;
     }
   }
 
   private static <T> T await(CompletableFuture<T> answer) throws InterruptedException {
     if (Thread.interrupted()) {
-      // A future that is done already would not notice.
+      // Check explicitly, because get() ignores the interrupt if the future is already complete.
       throw new InterruptedException();
     }
     try {

@@ -4,7 +4,9 @@ import io.quorate.core.tx.Refusal;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
-/** The chapter's participant, compiled and run: what is free, and what is held until decided. */
+/**
+ * The README's example participant: accounts with a free and a reserved ("held") balance.
+ */
 // #region tcc-accounts
 final class Accounts implements Resource<Move, String> {
   @Override

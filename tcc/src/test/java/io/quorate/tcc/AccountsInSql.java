@@ -2,7 +2,9 @@ package io.quorate.tcc;
 
 import io.quorate.core.tx.barrier.SqlChanges;
 
-/** {@link Accounts} as statements alone. */
+/**
+ * The equivalent of {@link Accounts} as an {@link SqlResource}.
+ */
 final class AccountsInSql implements SqlResource<Move, String> {
   @Override
   public String answer(TccCall<String> call, Move m) {

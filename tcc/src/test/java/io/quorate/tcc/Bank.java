@@ -8,7 +8,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import javax.sql.DataSource;
 
-/** A participant's database: accounts and a barrier. Looked at by SQL, not through the library. */
+/**
+ * A participant's database with accounts and a barrier, which tests inspect with plain SQL.
+ */
 record Bank(String name, DataSource dataSource, Barrier barrier, boolean inSql) {
   static final String BARRIER = "tcc_barrier";
 
@@ -16,12 +18,16 @@ record Bank(String name, DataSource dataSource, Barrier barrier, boolean inSql) 
     this(name, dataSource, barrier, false);
   }
 
-  /** The same with participants that are all SQL. */
+  /**
+   * Returns a copy whose participant uses {@link AccountsInSql}.
+   */
   Bank allInSql() {
     return new Bank(name, dataSource, barrier, true);
   }
 
-  /** Makes its tables, and forgets what was in them. */
+  /**
+   * Creates the tables if necessary, and empties them.
+   */
   Bank create() throws SQLException {
     try (Connection connection = dataSource.getConnection();
         Statement statement = connection.createStatement()) {
@@ -57,22 +63,30 @@ record Bank(String name, DataSource dataSource, Barrier barrier, boolean inSql) 
     return Participant.named(name, Move.class, String.class).jdbc(dataSource, barrier, resource);
   }
 
-  /** All that is free. */
+  /**
+   * Returns the total available balance.
+   */
   long free() throws SQLException {
     return number("select coalesce(sum(free), 0) from account");
   }
 
-  /** All that is held until it is decided. */
+  /**
+   * Returns the total reserved balance.
+   */
   long held() throws SQLException {
     return number("select coalesce(sum(held), 0) from account");
   }
 
-  /** Branches that are neither confirmed nor cancelled. */
+  /**
+   * Counts the branches that are tried, but neither confirmed nor cancelled.
+   */
   long undecided() throws SQLException {
     return number("select count(*) from " + BARRIER + " where state = 1");
   }
 
-  /** What the row of a transaction's only branch here holds; 0 for none. */
+  /**
+   * Returns the barrier state of a transaction's branch (1 tried, 2 confirmed), or 0 without a row.
+   */
   long state(String tx) throws SQLException {
     return number("select coalesce(max(state), 0) from " + BARRIER + " where tx = '" + tx + "'");
   }

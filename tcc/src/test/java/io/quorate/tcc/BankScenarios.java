@@ -36,8 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What reaches a participant in a database, in whatever order it comes, on any database. Each
- * account begins with 1000, and is looked at by SQL.
+ * Tests a database participant with duplicate, reordered and concurrent calls. Subclasses provide the database. Each account starts with 1000 cents.
  */
 @Timeout(300)
 abstract class BankScenarios {
@@ -49,7 +48,9 @@ abstract class BankScenarios {
   private Bank b;
   private BranchHandler handler;
 
-  /** An empty bank whose transactions are isolated like this. */
+  /**
+   * Creates an empty bank that uses the given isolation level.
+   */
   abstract Bank open(String name, String isolation) throws SQLException;
 
   @BeforeEach
@@ -89,7 +90,7 @@ abstract class BankScenarios {
   @ValueSource(strings = {"read committed", "repeatable read", "serializable"})
   @Tag("trap-15")
   @Tag("trap-16")
-  void calls_of_all_kinds_at_the_same_time_leave_one_effect_or_none(String isolation)
+  void concurrent_duplicate_calls_take_effect_at_most_once(String isolation)
       throws Exception {
     Bank bank = open("bank-a", isolation).with("alice", 1_000_000);
     BranchHandler contested = bank.participant().handler();
@@ -129,7 +130,7 @@ abstract class BankScenarios {
 
   @Test
   @Tag("trap-16")
-  void a_repeated_try_has_one_effect_and_the_same_answer() throws Exception {
+  void a_duplicate_try_takes_effect_once_and_returns_the_same_response() throws Exception {
     Verdict first = call("t", Phase.TRY, OLD);
     Verdict second = call("t", Phase.TRY, OLD);
     assertThat(((Verdict.Ok) second).result())
@@ -141,7 +142,7 @@ abstract class BankScenarios {
   @Test
   @Tag("trap-17")
   @Tag("trap-30")
-  void the_opposite_of_what_is_final_is_a_conflict_and_an_old_coordinator_is_not_heard()
+  void reversing_a_finished_branch_is_a_conflict_and_stale_epochs_are_fenced()
       throws Exception {
     call("spent", Phase.TRY, OLD);
     call("spent", Phase.CONFIRM, NEW);
@@ -159,7 +160,7 @@ abstract class BankScenarios {
 
   @Test
   @Tag("trap-18")
-  void a_participant_restored_from_an_old_backup_is_a_hazard_and_no_success() throws Exception {
+  void a_participant_restored_from_an_old_backup_causes_a_hazard() throws Exception {
     Participant<Move, String> bankA = a.participant();
     Participant<Move, String> bankB =
         b.participant(
@@ -209,14 +210,14 @@ abstract class BankScenarios {
 
   @Test
   @Tag("trap-19")
-  void a_copy_that_comes_a_month_late_finds_its_row_forgotten_and_has_no_effect() throws Exception {
+  void a_late_duplicate_has_no_effect_after_its_row_is_garbage_collected() throws Exception {
     Instant lastMonth = Instant.now().minus(Duration.ofDays(30));
     BranchRef old = new BranchRef(new TxId("t"), "bank-a", Phase.TRY, 1, OLD, lastMonth);
     call(handler, old);
     call(handler, new BranchRef(old.tx(), "bank-a", Phase.CONFIRM, 1, OLD, lastMonth));
     call("young", Phase.CANCEL, OLD);
-    int forgotten = BarrierGc.of(a.barrier()).collect(a.dataSource(), Duration.ofDays(7), 100);
-    assertThat(forgotten).isEqualTo(1);
+    int deleted = BarrierGc.of(a.barrier()).collect(a.dataSource(), Duration.ofDays(7), 100);
+    assertThat(deleted).isEqualTo(1);
     assertThat(call(handler, old))
         .isEqualTo(
             new Verdict.Unknown("began before what this participant remembers: look by hand"));
@@ -225,27 +226,27 @@ abstract class BankScenarios {
 
   @Test
   @Tag("trap-20")
-  void whichever_is_first_of_deadline_and_decision_the_caller_is_told_what_happened()
+  void the_reported_outcome_matches_the_data_when_deadline_and_decision_race()
       throws Exception {
     Participant<Move, String> bankA = a.participant();
     Participant<Move, String> bankB = b.participant();
     try (var log = SimTransactionLog.on(InstantSource.system());
         var tcc = TccCoordinator.open(log, bankA, bankB)) {
-      List<CompletableFuture<Outcome<TccResults>>> told = new ArrayList<>();
+      List<CompletableFuture<Outcome<TccResults>>> futures = new ArrayList<>();
       for (int i = 0; i < 300; i++) {
         Duration timeout = Duration.ofMillis(1 + i % 60);
-        told.add(
+        futures.add(
             tcc.runAsync(
                 new TxId("race/" + i),
                 timeout,
                 bankA.with(Move.from("alice", 1)),
                 bankB.with(Move.to("bob", 1))));
         if (i % 10 == 9) {
-          told.get(i).join();
+          futures.get(i).join();
         }
       }
       long done = 0;
-      for (CompletableFuture<Outcome<TccResults>> each : told) {
+      for (CompletableFuture<Outcome<TccResults>> each : futures) {
         Outcome<TccResults> outcome = each.get();
         assertThat(outcome).isInstanceOfAny(Outcome.Done.class, Outcome.Undone.class);
         assertThat(tcc.outcome(outcome.id()).orElseThrow()).hasSameClassAs(outcome);

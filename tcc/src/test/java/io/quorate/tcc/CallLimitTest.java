@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bounds on the calls to a participant, and starts that are repeated. */
+/**
+ * Tests a participant's concurrency limit, and repeated runs with the same transaction ID.
+ */
 @Timeout(300)
 @Tag("repeat")
 class CallLimitTest {

@@ -37,8 +37,8 @@ final class CallbackFailureTest {
   private static final Inquiry.Finding UNDONE = new Inquiry.Finding(Inquiry.Fate.UNDONE, 1);
 
   private final SimTransactionLog log = SimTransactionLog.on(InstantSource.system());
-  private final Desk hotel = Desk.named("hotel", 80);
-  private final Desk car = Desk.named("car", 30);
+  private final FakeResource hotel = FakeResource.named("hotel", 80);
+  private final FakeResource car = FakeResource.named("car", 30);
   private final Bank bank = H2Banks.open("bank").with("alice", 100);
 
   CallbackFailureTest() throws SQLException {}
@@ -63,8 +63,8 @@ final class CallbackFailureTest {
 
   @ParameterizedTest
   @EnumSource(Thrown.class)
-  void a_failed_call_is_retried_alone(Thrown kind) throws Exception {
-    car.fails(
+  void only_the_failed_call_is_retried(Thrown kind) throws Exception {
+    car.beforeEachCall(
         call -> {
           if (call.branch().attempt() == 1) {
             throw kind.raise();
@@ -117,7 +117,7 @@ final class CallbackFailureTest {
 
   @ParameterizedTest
   @EnumSource(Thrown.class)
-  void the_barrier_keeps_nothing_of_failed_work(Thrown kind) throws Exception {
+  void the_barrier_rolls_back_failed_work(Thrown kind) throws Exception {
     SqlWork<byte[]> work = failingHalfway(kind);
     assertThatThrownBy(() -> bank.barrier().execute(bank.dataSource(), ref("a"), work))
         .hasMessage("injected");
@@ -133,7 +133,7 @@ final class CallbackFailureTest {
   }
 
   @Test
-  void the_barrier_keeps_nothing_even_if_its_rollback_throws() throws Exception {
+  void the_barrier_commits_nothing_even_if_its_rollback_throws() throws Exception {
     Connection real = bank.dataSource().getConnection();
     Connection broken =
         proxy(
@@ -166,7 +166,7 @@ final class CallbackFailureTest {
 
   @ParameterizedTest
   @EnumSource(Thrown.class)
-  void a_failed_inquiry_keeps_only_its_own_reservation(Thrown kind) throws Exception {
+  void a_failed_inquiry_does_not_stop_the_sweep(Thrown kind) throws Exception {
     hold("a");
     hold("b");
     Inquiry inquiry =

@@ -17,13 +17,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A transaction's time is up while the last answer comes. */
+/**
+ * Races a transaction's deadline against the response to its last try.
+ */
 @Tag("long")
 class DeadlineRaceTest {
   private static final int RACES = 100_000;
-  private static final int AT_ONCE = 64;
+  private static final int CONCURRENCY = 64;
 
-  /** One state for each race, which is what is reserved. */
+  /**
+   * A resource with one reservable place per race, which counts illegal state transitions.
+   */
   private static final class Places implements Resource<Long, Long> {
     private static final int FREE = 0;
     private static final int HELD = 1;
@@ -61,41 +65,41 @@ class DeadlineRaceTest {
   @Test
   @Tag("trap-20")
   @Timeout(300)
-  void a_hundred_thousand_deadlines_and_decisions_meet_and_all_hear_the_same(
+  void caller_and_participants_agree_on_the_outcome_of_every_race(
       @TempDir Path directory) throws Exception {
     Places out = new Places();
     Places back = new Places();
     var flights = Participant.named("flights", Long.class, Long.class).local(out);
     var trains = Participant.named("trains", Long.class, Long.class).local(back);
-    AtomicIntegerArray told = new AtomicIntegerArray(RACES);
-    Semaphore room = new Semaphore(AT_ONCE);
+    AtomicIntegerArray reported = new AtomicIntegerArray(RACES);
+    Semaphore permits = new Semaphore(CONCURRENCY);
     try (var log = FileTransactionLog.open(directory);
         var tcc = TccCoordinator.open(log, flights, trains)) {
       for (long race = 0; race < RACES; race++) {
-        room.acquire();
+        permits.acquire();
         int at = (int) race;
-        // Some are over before they begin, some have ample time; in between the two meet.
+        // Vary the timeout from 1 ns to 10 ms, so that some deadlines coincide with the decision.
         Duration timeout = Duration.ofNanos(1 + race % 500 * 20_000);
         CompletableFuture<Outcome<TccResults>> each =
             tcc.runAsync(new TxId("race/" + race), timeout, flights.with(race), trains.with(race));
         var unused =
             each.whenComplete(
                 (outcome, failed) -> {
-                  told.set(
+                  reported.set(
                       at,
                       outcome instanceof Outcome.Done
                           ? Places.TAKEN
                           : outcome instanceof Outcome.Undone ? Places.CANCELLED : -1);
-                  room.release();
+                  permits.release();
                 });
       }
-      room.acquire(AT_ONCE);
+      permits.acquire(CONCURRENCY);
     }
     int done = 0;
     for (int race = 0; race < RACES; race++) {
-      boolean isDone = told.get(race) == Places.TAKEN;
+      boolean isDone = reported.get(race) == Places.TAKEN;
       done += isDone ? 1 : 0;
-      assertThat(told.get(race)).as("race %d has an end", race).isPositive();
+      assertThat(reported.get(race)).as("race %d has an end", race).isPositive();
       assertThat(out.state.get(race) == Places.TAKEN).as("race %d out", race).isEqualTo(isDone);
       assertThat(back.state.get(race) == Places.TAKEN).as("race %d back", race).isEqualTo(isDone);
       assertThat(out.state.get(race)).isNotEqualTo(Places.HELD);

@@ -11,11 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the chapter shows does what it says. */
+/**
+ * Runs the examples from the module's README.
+ */
 @Timeout(300)
 class ExampleTest {
   @Test
-  void money_moves_or_stays(@TempDir Path paid, @TempDir Path refused) throws Exception {
+  void a_transfer_commits_only_if_the_balance_is_sufficient(@TempDir Path paid, @TempDir Path refused) throws Exception {
     Bank a = H2Banks.open("a").with("alice", 700);
     Bank b = H2Banks.open("b").with("bob", 0);
     assertThat(TransferExample.transfer(paid, a.dataSource(), b.dataSource(), a.barrier(), 500))
@@ -38,9 +40,9 @@ class ExampleTest {
 
   @Test
   void a_trip_is_booked_with_a_car_or_without(@TempDir Path directory) throws Exception {
-    var flights = Desk.named("flights", 200_00);
-    var hotels = Desk.named("hotels", 90_00);
-    var cars = Desk.named("cars", 30_00);
+    var flights = FakeResource.named("flights", 200_00);
+    var hotels = FakeResource.named("hotels", 90_00);
+    var cars = FakeResource.named("cars", 30_00);
     try (var log = FileTransactionLog.open(directory);
         var tcc =
             TccCoordinator.open(
@@ -58,7 +60,7 @@ class ExampleTest {
   }
 
   private static Outcome<String> book(
-      TccCoordinator tcc, String id, Desk flights, Desk hotels, Desk cars) throws Exception {
+      TccCoordinator tcc, String id, FakeResource flights, FakeResource hotels, FakeResource cars) throws Exception {
     return TransferExample.book(
         tcc, new TxId(id), flights.participant(), hotels.participant(), cars.participant());
   }

@@ -23,14 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Effects outside of the database: a desk in memory, which does as it is told, behind a row that is
- * committed first.
+ * Tests {@link TryMode#EXTERNAL}, with an in-memory resource as the external system.
  */
 @Timeout(300)
 class ExternalTest {
   private static final TxId TX = new TxId("t");
 
-  private final Desk desk = Desk.named("unused", 200);
+  private final FakeResource resource = FakeResource.named("unused", 200);
   private Bank bank;
   private Participant<String, Long> external;
 
@@ -39,8 +38,8 @@ class ExternalTest {
     bank = H2Banks.open("rows");
     external =
         Participant.named("desk", String.class, Long.class)
-            .jdbc(bank.dataSource(), bank.barrier(), TryMode.EXTERNAL, desk)
-            .on(Desk.QUICK);
+            .jdbc(bank.dataSource(), bank.barrier(), TryMode.EXTERNAL, resource)
+            .on(FakeResource.QUICK);
   }
 
   private Verdict call(Phase phase, int attempt) throws Exception {
@@ -56,46 +55,48 @@ class ExternalTest {
   }
 
   @Test
-  void held_and_confirmed_it_answers_as_any_other() throws Exception {
+  void a_successful_try_is_confirmed_and_returns_its_response() throws Exception {
     assertThat(run())
         .isInstanceOfSatisfying(
             Outcome.Done.class,
             done ->
                 assertThat(((TccResults) done.value()).of(external.with("LIS"))).isEqualTo(200));
-    assertThat(desk.confirmed()).containsExactly("t#desk");
+    assertThat(resource.confirmed()).containsExactly("t#desk");
   }
 
   @Test
-  void a_reservation_whose_answer_was_lost_is_cancelled_though_it_failed() throws Exception {
-    desk.refuses(new IOException("connection reset after it was reserved"));
+  void a_try_whose_response_was_lost_is_cancelled() throws Exception {
+    resource.refuses(new IOException("connection reset after it was reserved"));
     assertThat(run()).isInstanceOf(Outcome.Undone.class);
-    assertThat(desk.cancelled()).containsExactly("t#desk");
+    assertThat(resource.cancelled()).containsExactly("t#desk");
   }
 
   @Test
-  void refused_at_once_there_is_nothing_to_cancel_and_a_copy_is_refused_too() throws Exception {
-    desk.refuses(new Refusal("sold out"));
+  void a_refused_first_attempt_needs_no_cancel_and_its_duplicate_is_refused() throws Exception {
+    resource.refuses(new Refusal("sold out"));
     assertThat(call(Phase.TRY, 1)).isEqualTo(new Verdict.No("sold out"));
-    desk.fails(call -> null);
+    resource.beforeEachCall(call -> null);
     assertThat(call(Phase.TRY, 1)).isInstanceOf(Verdict.No.class);
-    assertThat(desk.calls()).containsExactly(Phase.TRY);
+    assertThat(resource.calls()).containsExactly(Phase.TRY);
   }
 
   @Test
-  void refused_after_an_attempt_that_may_still_arrive_it_has_to_be_cancelled() throws Exception {
-    desk.refuses(new IOException("lost"));
+  void a_refusal_after_an_unknown_attempt_still_needs_a_cancel() throws Exception {
+    resource.refuses(new IOException("lost"));
     assertThat(external.handler()).isNotNull();
     assertThat(attempt(1)).isInstanceOf(Verdict.Unknown.class);
-    desk.refuses(new Refusal("sold out"));
+    resource.refuses(new Refusal("sold out"));
     assertThat(attempt(2))
         .isEqualTo(
             new Verdict.Unknown("refused after an attempt whose outcome is not known: sold out"));
-    desk.fails(call -> null);
+    resource.beforeEachCall(call -> null);
     assertThat(call(Phase.CANCEL, 1)).isInstanceOf(Verdict.Ok.class);
-    assertThat(desk.cancelled()).containsExactly("t#desk");
+    assertThat(resource.cancelled()).containsExactly("t#desk");
   }
 
-  /** As the protocol reads it: what is thrown is not known. */
+  /**
+   * Calls the try, and maps an exception to an unknown verdict as the protocol does.
+   */
   private Verdict attempt(int number) {
     try {
       return call(Phase.TRY, number);
@@ -107,10 +108,10 @@ class ExternalTest {
   @Test
   @Tag("trap-14")
   @Tag("trap-25")
-  void one_that_ends_after_its_cancel_is_cancelled_once_more() throws Exception {
+  void a_try_that_completes_after_its_cancel_is_cancelled_again() throws Exception {
     CountDownLatch inside = new CountDownLatch(1);
     CountDownLatch cancelled = new CountDownLatch(1);
-    desk.fails(
+    resource.beforeEachCall(
         call -> {
           if (call.branch().phase() == Phase.TRY) {
             inside.countDown();
@@ -122,18 +123,18 @@ class ExternalTest {
         CompletableFuture.supplyAsync(() -> attempt(1), task -> Thread.startVirtualThread(task));
     inside.await();
     assertThat(call(Phase.CANCEL, 1)).isInstanceOf(Verdict.Ok.class);
-    desk.forget();
+    resource.forget();
     cancelled.countDown();
     assertThat(late.get()).isInstanceOf(Verdict.No.class);
-    assertThat(desk.held()).isEmpty();
-    assertThat(desk.calls()).containsExactly(Phase.TRY, Phase.CANCEL, Phase.CANCEL);
+    assertThat(resource.held()).isEmpty();
+    assertThat(resource.calls()).containsExactly(Phase.TRY, Phase.CANCEL, Phase.CANCEL);
   }
 
   @Test
   @Tag("trap-14")
-  void a_cancel_that_comes_first_has_nothing_to_do_and_keeps_the_try_out() throws Exception {
+  void an_early_cancel_runs_no_code_and_blocks_the_later_try() throws Exception {
     assertThat(call(Phase.CANCEL, 1)).isInstanceOf(Verdict.Ok.class);
     assertThat(call(Phase.TRY, 1)).isInstanceOf(Verdict.No.class);
-    assertThat(desk.calls()).isEmpty();
+    assertThat(resource.calls()).isEmpty();
   }
 }

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On the log in files. */
+/**
+ * Runs the recovery scenarios on the file log.
+ */
 @Tag("repeat")
 final class FileLogTest extends LogScenarios {
   @TempDir private Path directory;

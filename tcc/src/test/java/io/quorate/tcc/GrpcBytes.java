@@ -21,7 +21,9 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** A participant behind a real gRPC server on the loopback: one method, bytes to bytes. */
+/**
+ * Serves a participant over gRPC on the loopback interface, with one method that takes raw bytes.
+ */
 final class GrpcBytes implements AutoCloseable {
   private static final MethodDescriptor<byte[], byte[]> CALL =
       MethodDescriptor.<byte[], byte[]>newBuilder()
@@ -71,7 +73,9 @@ final class GrpcBytes implements AutoCloseable {
     server.shutdownNow();
   }
 
-  /** As generated code would have it. */
+  /**
+   * The equivalent of a generated blocking stub.
+   */
   static final class Stub extends AbstractBlockingStub<Stub> {
     private Stub(Channel channel, CallOptions options) {
       super(channel, options);

@@ -6,7 +6,9 @@ import java.util.UUID;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.Tag;
 
-/** On H2, whose sessions are told their isolation in the address. */
+/**
+ * Runs the participant scenarios on H2, with the isolation level set in the JDBC URL.
+ */
 @Tag("repeat")
 final class H2BankTest extends BankScenarios {
   @Override

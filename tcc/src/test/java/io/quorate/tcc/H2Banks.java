@@ -5,7 +5,9 @@ import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.h2.jdbcx.JdbcConnectionPool;
 
-/** Banks on H2 in memory, each a database of its own. */
+/**
+ * Creates banks in separate in-memory H2 databases.
+ */
 final class H2Banks {
   private static final AtomicInteger NUMBER = new AtomicInteger();
 

@@ -34,9 +34,9 @@ class InteractiveTest {
 
   private volatile InstantSource clock = InstantSource.system();
   private final SimTransactionLog log = SimTransactionLog.on(() -> clock.instant());
-  private final Desk flights = Desk.named("flights", 200);
-  private final Desk hotels = Desk.named("hotels", 90);
-  private final Desk cars = Desk.named("cars", 30);
+  private final FakeResource flights = FakeResource.named("flights", 200);
+  private final FakeResource hotels = FakeResource.named("hotels", 90);
+  private final FakeResource cars = FakeResource.named("cars", 30);
   private TccCoordinator tcc;
 
   @BeforeEach
@@ -67,7 +67,7 @@ class InteractiveTest {
   }
 
   @Test
-  void to_return_is_to_confirm_what_was_reserved_one_after_the_other_and_together()
+  void returning_confirms_sequential_and_concurrent_reservations()
       throws Exception {
     Outcome<Long> outcome =
         run(
@@ -91,7 +91,7 @@ class InteractiveTest {
   }
 
   @Test
-  void to_throw_is_to_cancel() throws Exception {
+  void throwing_cancels_the_reservations() throws Exception {
     Outcome<Long> outcome =
         run(
             tx -> {
@@ -117,9 +117,9 @@ class InteractiveTest {
   }
 
   @Test
-  void a_refusal_reaches_the_code_and_cancels_all_even_if_the_code_goes_on() throws Exception {
+  void a_refusal_cancels_the_transaction_even_if_the_code_catches_it() throws Exception {
     hotels.refuses(new Refusal("full"));
-    AtomicReference<String> heard = new AtomicReference<>();
+    AtomicReference<String> refusalReason = new AtomicReference<>();
     Outcome<Long> outcome =
         run(
             tx -> {
@@ -127,17 +127,17 @@ class InteractiveTest {
               try {
                 return tx.reserve(hotels.participant(), "Avenida");
               } catch (Refusal refusal) {
-                heard.set(refusal.reason());
+                refusalReason.set(refusal.reason());
                 return 7L;
               }
             });
-    assertThat(heard).hasValue("hotels refused: full");
+    assertThat(refusalReason).hasValue("hotels refused: full");
     assertThat(outcome).isEqualTo(new Outcome.Undone<>(TRIP, "hotels refused: full"));
     assertNothingHeld();
   }
 
   @Test
-  void a_part_that_fails_lets_go_its_own_reservations_and_no_others() throws Exception {
+  void a_failed_scope_cancels_only_its_own_reservations() throws Exception {
     Outcome<Long> outcome =
         run(
             tx -> {
@@ -168,33 +168,33 @@ class InteractiveTest {
 
   @Test
   @Tag("trap-28")
-  void cancelled_while_a_part_is_under_way_all_of_it_is_cancelled() throws Exception {
-    CountDownLatch asked = new CountDownLatch(1);
-    CountDownLatch answer = new CountDownLatch(1);
-    cars.fails(
+  void cancelling_the_transaction_also_cancels_a_running_scope() throws Exception {
+    CountDownLatch tryStarted = new CountDownLatch(1);
+    CountDownLatch resumeTry = new CountDownLatch(1);
+    cars.beforeEachCall(
         call -> {
-          asked.countDown();
-          TccCoordinatorTest.await(answer);
+          tryStarted.countDown();
+          TccCoordinatorTest.await(resumeTry);
           return call.branch().phase() == Phase.TRY ? new IOException("lost") : null;
         });
-    CompletableFuture<Outcome<Long>> told = new CompletableFuture<>();
+    CompletableFuture<Outcome<Long>> result = new CompletableFuture<>();
     Thread.startVirtualThread(
         () -> {
           try {
-            told.complete(
+            result.complete(
                 run(
                     tx -> {
                       tx.reserve(flights.participant(), "LIS");
                       return tx.scope("part", part -> part.reserve(cars.participant(), "small"));
                     }));
           } catch (Exception failed) {
-            told.completeExceptionally(failed);
+            result.completeExceptionally(failed);
           }
         });
-    asked.await();
+    tryStarted.await();
     tcc.cancel(TRIP, "the parent changed its mind").get();
-    answer.countDown();
-    assertThat(told.get())
+    resumeTry.countDown();
+    assertThat(result.get())
         .isEqualTo(new Outcome.Undone<>(TRIP, "cancelled: the parent changed its mind"));
     assertThat(cars.cancelled()).containsExactly("trip/1#part/cars");
     assertNothingHeld();
@@ -203,9 +203,9 @@ class InteractiveTest {
   @Test
   @Tag("trap-20")
   @Tag("trap-22")
-  void once_its_time_is_up_nothing_more_is_reserved_and_nothing_remains() throws Exception {
+  void a_timeout_cancels_existing_reservations_and_refuses_new_ones() throws Exception {
     CountDownLatch cancelled = new CountDownLatch(1);
-    flights.fails(
+    flights.beforeEachCall(
         call -> {
           if (call.branch().phase() == Phase.CANCEL) {
             cancelled.countDown();
@@ -238,7 +238,7 @@ class InteractiveTest {
   }
 
   @Test
-  void the_code_runs_in_the_call_that_began_and_all_hear_the_same() throws Exception {
+  void concurrent_runs_of_one_id_execute_the_code_once_and_share_the_outcome() throws Exception {
     AtomicInteger runs = new AtomicInteger();
     CountDownLatch inside = new CountDownLatch(1);
     CountDownLatch others = new CountDownLatch(1);
@@ -261,20 +261,20 @@ class InteractiveTest {
     assertThat(runs).hasValue(1);
   }
 
-  private void start(TccWork<Long> work, CompletableFuture<Outcome<Long>> told) {
+  private void start(TccWork<Long> work, CompletableFuture<Outcome<Long>> result) {
     Thread.startVirtualThread(
         () -> {
           try {
-            told.complete(run(work));
+            result.complete(run(work));
           } catch (Exception failed) {
-            told.completeExceptionally(failed);
+            result.completeExceptionally(failed);
           }
         });
   }
 
   @Test
   @Tag("trap-48")
-  void an_interrupt_in_the_code_cancels_and_is_kept() throws Exception {
+  void an_interrupt_cancels_the_transaction_and_is_preserved() throws Exception {
     Outcome<Long> outcome =
         run(
             tx -> {
@@ -289,7 +289,7 @@ class InteractiveTest {
   }
 
   @Test
-  void a_name_is_taken_once_and_a_mistake_costs_nothing_but_the_transaction() throws Exception {
+  void an_invalid_branch_name_is_rejected_without_failing_the_transaction() throws Exception {
     Outcome<Long> outcome =
         run(
             tx -> {
@@ -308,17 +308,17 @@ class InteractiveTest {
 
   @Test
   void closing_the_coordinator_ends_the_wait_for_a_reservation() throws Exception {
-    CountDownLatch asked = new CountDownLatch(1);
-    flights.fails(
+    CountDownLatch tryStarted = new CountDownLatch(1);
+    flights.beforeEachCall(
         call -> {
-          asked.countDown();
+          tryStarted.countDown();
           TccCoordinatorTest.await(new CountDownLatch(1));
           return null;
         });
-    CompletableFuture<Outcome<Long>> told = new CompletableFuture<>();
-    start(tx -> tx.reserve(flights.participant(), "LIS"), told);
-    asked.await();
+    CompletableFuture<Outcome<Long>> result = new CompletableFuture<>();
+    start(tx -> tx.reserve(flights.participant(), "LIS"), result);
+    tryStarted.await();
     tcc.close();
-    assertThat(told.get()).isInstanceOf(Outcome.Pending.class);
+    assertThat(result.get()).isInstanceOf(Outcome.Pending.class);
   }
 }

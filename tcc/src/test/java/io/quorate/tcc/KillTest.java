@@ -19,21 +19,20 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Coordinators are killed by {@code kill -9} while they move money between two databases. How many:
- * {@code -Dquorate.tcc.kills=500}.
+ * Kills coordinator processes with SIGKILL during transfers between two databases. {@code -Dquorate.tcc.kills=N} sets the number of kills.
  */
 @Tag("long")
 class KillTest {
   private static final int KILLS = Integer.getInteger("quorate.tcc.kills", 24);
   private static final long MONEY = 10_000;
 
-  private final Map<String, String> told = new TreeMap<>();
+  private final Map<String, String> reported = new TreeMap<>();
 
   @TempDir private Path directory;
 
   @Test
   @Timeout(3600)
-  void killed_again_and_again_no_money_is_lost_and_none_stays_frozen() throws Exception {
+  void repeated_kills_lose_no_money_and_leave_no_reservations() throws Exception {
     String urlA = PostgresBanks.newDatabase();
     String urlB = PostgresBanks.newDatabase();
     Bank a = PostgresBanks.at("bank-a", urlA, "read committed").create();
@@ -43,8 +42,8 @@ class KillTest {
       b.with(TransferProcess.account(i), MONEY);
     }
     Random random = new Random(4711);
-    for (int life = 0; life < KILLS; life++) {
-      live(life, 1 + random.nextInt(120), directory.toString(), urlA, urlB);
+    for (int round = 0; round < KILLS; round++) {
+      runAndKill(round, 1 + random.nextInt(120), directory.toString(), urlA, urlB);
     }
 
     try (var log = FileTransactionLog.open(directory);
@@ -62,7 +61,7 @@ class KillTest {
           .isEqualTo(2 * TransferProcess.ACCOUNTS * MONEY);
       assertThat(tcc.operator().parked(1)).isEmpty();
       int done = 0;
-      for (Map.Entry<String, String> each : told.entrySet()) {
+      for (Map.Entry<String, String> each : reported.entrySet()) {
         TxId id = new TxId(each.getKey());
         boolean isDone = each.getValue().equals("DONE");
         done += isDone ? 1 : 0;
@@ -74,32 +73,34 @@ class KillTest {
             .isEqualTo(isDone || tcc.outcome(id).isEmpty());
       }
       System.out.printf(
-          "%d coordinators killed, %d transfers told, %d of them done%n", KILLS, told.size(), done);
+          "%d coordinators killed, %d transfers told, %d of them done%n", KILLS, reported.size(), done);
     }
   }
 
-  /** Starts a coordinator, and kills it once it has told of so many transfers. */
-  private void live(int life, int transfers, String directory, String urlA, String urlB)
+  /**
+   * Starts a coordinator process, and kills it after it has reported {@code transfers} outcomes.
+   */
+  private void runAndKill(int round, int transfers, String directory, String urlA, String urlB)
       throws Exception {
-    StringBuilder strange = new StringBuilder();
-    int heard = 0;
+    StringBuilder unexpectedOutput = new StringBuilder();
+    int outcomes = 0;
     try (ChildProcess process =
         Command.java(TransferProcess.class, Command.SHORT_LIVED, "-Xmx256m")
-            .with(directory, urlA, urlB, life)
+            .with(directory, urlA, urlB, round)
             .start()) {
       for (var next = process.readLine(); next.isPresent(); next = process.readLine()) {
         String line = next.orElseThrow();
         if (line.matches("(DONE|UNDONE) \\S+\\.")) {
           String[] words = line.substring(0, line.length() - 1).split(" ");
-          told.put(words[1], words[0]);
-          if (++heard == transfers) {
+          reported.put(words[1], words[0]);
+          if (++outcomes == transfers) {
             process.kill();
           }
-        } else if (heard < transfers) {
-          strange.append(line).append('\n');
+        } else if (outcomes < transfers) {
+          unexpectedOutput.append(line).append('\n');
         }
       }
     }
-    assertThat(heard).as("life %d: %s", life, strange).isGreaterThanOrEqualTo(transfers);
+    assertThat(outcomes).as("life %d: %s", round, unexpectedOutput).isGreaterThanOrEqualTo(transfers);
   }
 }

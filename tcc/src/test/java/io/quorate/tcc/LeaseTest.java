@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who holds something for too long asks, and cancels what nobody will decide about. */
+/**
+ * Tests leases: a participant queries the outcome of overdue reservations and cancels orphans.
+ */
 @Timeout(300)
 class LeaseTest {
   private static final Duration LEASE = Duration.ofMinutes(30);
@@ -39,12 +41,14 @@ class LeaseTest {
           .withRuntime(RuntimeConfig.defaults().withCloseWait(Duration.ZERO))
           .leased(LEASE);
 
-  /** An hour behind the databases: whatever begins is older than its lease at once. */
+  /**
+   * The log's clock is an hour behind the databases, so every reservation is overdue immediately.
+   */
   private final SimTransactionLog log =
       SimTransactionLog.on(() -> Instant.now().minus(Duration.ofHours(1)));
 
-  private final CountDownLatch askedB = new CountDownLatch(1);
-  private volatile CountDownLatch letB = new CountDownLatch(0);
+  private final CountDownLatch tryStartedAtB = new CountDownLatch(1);
+  private volatile CountDownLatch resumeB = new CountDownLatch(0);
   private Bank a;
   private Bank b;
   private Participant<Move, String> bankA;
@@ -61,8 +65,8 @@ class LeaseTest {
             new Resource<>() {
               @Override
               public String reserve(TccCall<String> call, Move move) throws Exception {
-                askedB.countDown();
-                TccCoordinatorTest.await(letB);
+                tryStartedAtB.countDown();
+                TccCoordinatorTest.await(resumeB);
                 return accounts.reserve(call, move);
               }
 
@@ -83,7 +87,9 @@ class LeaseTest {
     assertThat(a.undecided() + b.undecided()).isZero();
   }
 
-  /** A coordinator that looks for what is due makes durable what a crash is to lose. */
+  /**
+   * Disables polling for due transactions, which would persist the records that the crash must lose.
+   */
   private static TransactionLog withNothingDue(SimTransactionLog process) {
     return (TransactionLog)
         Proxy.newProxyInstance(
@@ -114,22 +120,24 @@ class LeaseTest {
     return HeldSweeper.start(inquiry, LEASE, bankA, bankB);
   }
 
-  /** A coordinator dies while money is held, and its log has never heard of the transaction. */
-  private void strand() throws Exception {
-    letB = new CountDownLatch(1);
+  /**
+   * Crashes a coordinator after its tries have started and before its first record is durable.
+   */
+  private void orphanReservations() throws Exception {
+    resumeB = new CountDownLatch(1);
     TccCoordinator first = coordinator(withNothingDue(log));
     var unused = transfer(first);
-    askedB.await();
+    tryStartedAtB.await();
     await().until(() -> a.undecided() > 0);
     log.crash(0);
-    letB.countDown();
+    resumeB.countDown();
     await().until(() -> b.undecided() > 0);
     first.close();
     assertThat(a.held() + b.held()).isEqualTo(600);
   }
 
   @Test
-  void nothing_is_forced_but_the_decision() throws Exception {
+  void only_the_decision_is_fsynced() throws Exception {
     try (var tcc = coordinator(log)) {
       assertThat(transfer(tcc).get()).isInstanceOf(Outcome.Done.class);
       assertThat(log.read(TX))
@@ -139,8 +147,8 @@ class LeaseTest {
   }
 
   @Test
-  void what_a_dead_coordinator_left_and_no_log_knows_is_let_go() throws Exception {
-    strand();
+  void reservations_of_a_transaction_lost_in_a_crash_are_cancelled() throws Exception {
+    orphanReservations();
     try (var next = log.openAnother();
         var second = coordinator(next);
         var sweeper = sweeper(second::ask)) {
@@ -150,23 +158,23 @@ class LeaseTest {
       assertThat(a.held() + b.held()).isZero();
       assertThat(sweeper.sweep()).isZero();
       assertThat(transfer(second).get())
-          .as("run again it is refused by who has let it go")
+          .as("the cancelled branches refuse a rerun")
           .isInstanceOf(Outcome.Undone.class);
       assertThat(a.free()).isEqualTo(1000);
     }
   }
 
   @Test
-  void while_a_coordinator_is_at_it_nothing_is_let_go() throws Exception {
-    letB = new CountDownLatch(1);
+  void reservations_of_a_running_transaction_are_not_cancelled() throws Exception {
+    resumeB = new CountDownLatch(1);
     try (var tcc = coordinator(log);
         var sweeper = sweeper(tcc::ask)) {
-      var told = transfer(tcc);
-      askedB.await();
+      var result = transfer(tcc);
+      tryStartedAtB.await();
       await().until(() -> a.undecided() > 0);
       assertThat(sweeper.sweep()).isZero();
-      letB.countDown();
-      assertThat(told.get()).isInstanceOf(Outcome.Done.class);
+      resumeB.countDown();
+      assertThat(result.get()).isInstanceOf(Outcome.Done.class);
       assertThat(b.free()).isEqualTo(300);
     }
   }
@@ -174,8 +182,8 @@ class LeaseTest {
   @Test
   @Tag("trap-30")
   @Tag("trap-31")
-  void run_again_between_the_question_and_the_cancel_it_is_kept_and_confirmed() throws Exception {
-    strand();
+  void a_rerun_that_commits_between_the_inquiry_and_the_cancel_is_not_undone() throws Exception {
+    orphanReservations();
     try (var next = log.openAnother();
         var second = coordinator(next)) {
       CompletableFuture<Outcome<TccResults>> again = new CompletableFuture<>();
@@ -199,8 +207,8 @@ class LeaseTest {
   @Test
   @Tag("trap-30")
   @Tag("trap-31")
-  void held_again_between_the_question_and_the_cancel_it_is_not_let_go() throws Exception {
-    strand();
+  void a_try_from_a_newer_epoch_fences_the_sweepers_cancel() throws Exception {
+    orphanReservations();
     try (var next = log.openAnother();
         var second = coordinator(next)) {
       BranchRef again = new BranchRef(TX, "bank-a", Phase.TRY, 1, second.epoch(), Instant.now());
@@ -215,7 +223,7 @@ class LeaseTest {
         assertThat(a.held()).isEqualTo(300);
       }
       try (var sweeper = sweeper(second::ask)) {
-        assertThat(sweeper.sweep()).as("once nobody is at it any more").isEqualTo(2);
+        assertThat(sweeper.sweep()).as("without a concurrent try").isEqualTo(2);
       }
     }
   }
@@ -226,7 +234,7 @@ class LeaseTest {
 
   @Test
   @Tag("trap-30")
-  void a_replaced_coordinator_that_knows_nothing_is_not_believed() throws Exception {
+  void an_unknown_outcome_from_an_older_epoch_is_ignored() throws Exception {
     Epoch newer = new Epoch("newer", 9);
     BranchRef held = new BranchRef(TX, "bank-a", Phase.TRY, 1, newer, Instant.EPOCH);
     var unused = bankA.handler().handle(held, payload());
@@ -241,7 +249,7 @@ class LeaseTest {
   }
 
   @Test
-  void held_for_a_transaction_that_is_done_it_is_left_to_a_person_and_never_cancelled()
+  void a_reservation_of_a_committed_transaction_is_left_to_an_operator()
       throws Exception {
     BranchRef held = new BranchRef(TX, "bank-a", Phase.TRY, 1, new Epoch("one", 1), Instant.EPOCH);
     var unused = bankA.handler().handle(held, payload());
@@ -256,7 +264,7 @@ class LeaseTest {
   }
 
   @Test
-  void rows_of_others_in_the_same_table_are_none_of_its_business() throws Exception {
+  void the_sweeper_ignores_saga_rows_in_the_same_table() throws Exception {
     BranchRef saga =
         new BranchRef(new TxId("saga/1"), "hold", Phase.TRY, 1, new Epoch("one", 1), Instant.EPOCH);
     a.barrier().execute(a.dataSource(), saga, connection -> new byte[200]);
@@ -271,14 +279,14 @@ class LeaseTest {
   }
 
   @Test
-  void participants_ask_for_outcomes_and_hold_longer_than_a_decision_may_take() throws Exception {
+  void a_lease_requires_a_shorter_timeout_and_participants_that_query_outcomes() throws Exception {
     try (var tcc = coordinator(log)) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> tcc.run(TX, LEASE, bankA.with(Move.from("alice", 1))))
           .withMessage(
               "timeout: PT30M (expected: > 0, shorter than the participants' lease, PT30M)");
     }
-    Participant<String, Long> waits = Desk.named("desk", 1).participant();
+    Participant<String, Long> waits = FakeResource.named("desk", 1).participant();
     assertThatIllegalArgumentException()
         .isThrownBy(() -> TccCoordinator.open(log.openAnother(), LEASED, bankA, waits))
         .withMessageContaining("participant desk: does not ask for outcomes");

@@ -15,21 +15,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The end of a coordinator and the next one, on any log. */
+/**
+ * Tests recovery after a coordinator restart. Subclasses provide the log.
+ */
 @Timeout(300)
 abstract class LogScenarios {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final TxId DECIDED = new TxId("decided");
   private static final TxId OPEN = new TxId("open");
 
-  /** The same log each time; the one before is closed. */
+  /**
+   * Opens the same underlying log on every call.
+   */
   abstract TransactionLog openLog() throws Exception;
 
   @Test
-  void what_was_decided_is_confirmed_by_the_next_coordinator_and_the_rest_is_cancelled()
+  void recovery_confirms_committed_transactions_and_cancels_undecided_ones()
       throws Exception {
-    Desk flights = Desk.named("flights", 200);
-    Desk hotels = Desk.named("hotels", 90);
+    FakeResource flights = FakeResource.named("flights", 200);
+    FakeResource hotels = FakeResource.named("hotels", 90);
     TccConfig config =
         TccConfig.defaults()
             .withPatience(Duration.ZERO)
@@ -38,11 +42,11 @@ abstract class LogScenarios {
                     .withOwner("trips")
                     .withCallGrace(LONG)
                     .withCloseWait(Duration.ZERO));
-    Participant<String, Long> away =
+    Participant<String, Long> unreliable =
         flights.participant().on(io.quorate.core.tx.commitment.Terms.defaults());
     CountDownLatch decided = new CountDownLatch(1);
-    CountDownLatch asked = new CountDownLatch(1);
-    flights.fails(
+    CountDownLatch tryStarted = new CountDownLatch(1);
+    flights.beforeEachCall(
         call -> {
           if (call.branch().phase() == Phase.CONFIRM) {
             decided.countDown();
@@ -51,30 +55,30 @@ abstract class LogScenarios {
           return null;
         });
     try (var log = openLog();
-        var first = TccCoordinator.open(log, config, away, hotels.participant())) {
-      var unused = first.runAsync(DECIDED, LONG, away.with("LIS"), hotels.with("Avenida"));
+        var first = TccCoordinator.open(log, config, unreliable, hotels.participant())) {
+      var unused = first.runAsync(DECIDED, LONG, unreliable.with("LIS"), hotels.with("Avenida"));
       decided.await();
-      hotels.fails(
+      hotels.beforeEachCall(
           call -> {
-            // The confirmation of the other one may come as late as this.
+            // Block only the undecided transaction: the other one's confirm may still arrive here.
             if (call.tx().equals(OPEN)) {
-              asked.countDown();
+              tryStarted.countDown();
               TccCoordinatorTest.await(new CountDownLatch(1));
             }
             return null;
           });
-      var unusedToo = first.runAsync(OPEN, LONG, away.with("LIS"), hotels.with("Avenida"));
-      asked.await();
+      var unusedToo = first.runAsync(OPEN, LONG, unreliable.with("LIS"), hotels.with("Avenida"));
+      tryStarted.await();
     }
-    flights.fails(call -> null);
-    hotels.fails(call -> null);
+    flights.beforeEachCall(call -> null);
+    hotels.beforeEachCall(call -> null);
     try (var log = openLog();
-        var next = TccCoordinator.open(log, away, hotels.participant())) {
-      assertThat(next.run(DECIDED, LONG, away.with("LIS"), hotels.with("Avenida")))
+        var next = TccCoordinator.open(log, unreliable, hotels.participant())) {
+      assertThat(next.run(DECIDED, LONG, unreliable.with("LIS"), hotels.with("Avenida")))
           .isInstanceOf(Outcome.Done.class);
-      assertThat(next.run(OPEN, LONG, away.with("LIS"), hotels.with("Avenida")))
+      assertThat(next.run(OPEN, LONG, unreliable.with("LIS"), hotels.with("Avenida")))
           .isEqualTo(new Outcome.Undone<>(OPEN, "its coordinator stopped before it was decided"));
-      // The record of its end is not fsynced, and may reach the log after the answer.
+      // The END record is written lazily, and may reach the log after the call has returned.
       await().until(() -> next.operator().unfinished(10).isEmpty());
     }
     assertThat(flights.confirmed()).containsExactly("decided#flights");
@@ -85,12 +89,12 @@ abstract class LogScenarios {
 
   @Test
   @Tag("trap-45")
-  void a_participant_that_is_not_deployed_any_more_sets_its_transactions_aside_by_name()
+  void a_transaction_is_quarantined_while_its_participant_is_not_registered()
       throws Exception {
-    Desk flights = Desk.named("flights", 200);
-    Desk hotels = Desk.named("hotels", 90);
+    FakeResource flights = FakeResource.named("flights", 200);
+    FakeResource hotels = FakeResource.named("hotels", 90);
     CountDownLatch decided = new CountDownLatch(1);
-    flights.fails(
+    flights.beforeEachCall(
         call -> {
           if (call.branch().phase() == Phase.CONFIRM) {
             decided.countDown();
@@ -105,7 +109,7 @@ abstract class LogScenarios {
       var unused = first.runAsync(DECIDED, LONG, flights.with("LIS"));
       decided.await();
     }
-    flights.fails(call -> null);
+    flights.beforeEachCall(call -> null);
     try (var log = openLog();
         var second = TccCoordinator.open(log, hotels.participant())) {
       assertThat(second.run(OPEN, LONG, hotels.with("x"))).isInstanceOf(Outcome.Done.class);

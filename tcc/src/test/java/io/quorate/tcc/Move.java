@@ -1,10 +1,9 @@
 package io.quorate.tcc;
 
 /**
- * Money that leaves an account, or comes to it.
- *
- * @param out cents that leave
- * @param in cents that come
+ * A debit from or a credit to an account.
+ * @param out the cents to debit
+ * @param in the cents to credit
  */
 record Move(String account, long out, long in) {
   static Move from(String account, long cents) {

@@ -2,7 +2,9 @@ package io.quorate.tcc;
 
 import java.sql.SQLException;
 
-/** On a real PostgreSQL that fsyncs its log. */
+/**
+ * Runs the participant scenarios on PostgreSQL.
+ */
 final class PostgresBankTest extends BankScenarios {
   @Override
   Bank open(String name, String isolation) throws SQLException {

@@ -7,7 +7,9 @@ import io.quorate.harness.Postgres;
 import java.sql.SQLException;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Banks on a real PostgreSQL that fsyncs its log, each a database of its own. */
+/**
+ * Creates banks in separate databases on a shared PostgreSQL server.
+ */
 final class PostgresBanks {
   private PostgresBanks() {}
 
@@ -20,13 +22,15 @@ final class PostgresBanks {
     return at(name, newDatabase(), "read committed").create();
   }
 
-  /** A bank whose tables are there, or will be created. */
+  /**
+   * Connects to the bank at a URL, without creating its tables.
+   */
   static Bank at(String name, String url, String isolation) {
     PGSimpleDataSource source = new PGSimpleDataSource();
     source.setURL(url);
     source.setUser("postgres");
     source.setOptions("-c default_transaction_isolation=" + isolation.replace(" ", "\\ "));
-    // Throws a connection away that broke, when a call was interrupted for example.
+    // The pool discards broken connections, such as those of interrupted calls.
     HikariConfig pooling = new HikariConfig();
     pooling.setDataSource(source);
     pooling.setMaximumPoolSize(20);

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** On the log in a real PostgreSQL, where a coordinator can be replaced while it lives. */
+/**
+ * Runs the recovery scenarios on the PostgreSQL log, and tests a takeover from a live coordinator.
+ */
 final class PostgresLogTest extends LogScenarios {
   private static final Duration LONG = Duration.ofMinutes(5);
 
@@ -37,17 +39,17 @@ final class PostgresLogTest extends LogScenarios {
   @Test
   @Tag("trap-30")
   @Tag("trap-31")
-  void a_coordinator_that_was_paused_while_another_took_over_has_no_effect_any_more()
+  void a_paused_coordinator_has_no_effect_after_a_takeover()
       throws Exception {
     Bank a = PostgresBanks.open("bank-a").with("alice", 1000);
     Bank b = PostgresBanks.open("bank-b").with("bob", 0);
-    CountDownLatch asked = new CountDownLatch(1);
+    CountDownLatch tryStarted = new CountDownLatch(1);
     CountDownLatch paused = new CountDownLatch(1);
     Participant<Move, String> slowB =
         Participant.named("bank-b", Move.class, String.class)
             .calls(
                 (ref, move) -> {
-                  asked.countDown();
+                  tryStarted.countDown();
                   TccCoordinatorTest.await(paused);
                   return b.participant()
                       .handler()
@@ -71,8 +73,8 @@ final class PostgresLogTest extends LogScenarios {
         var otherLog = openLog();
         var before =
             TccCoordinator.open(log, config.withRuntime(watched), a.participant(), slowB)) {
-      var told = before.runAsync(id, LONG, debit, slowB.with(credit));
-      asked.await();
+      var result = before.runAsync(id, LONG, debit, slowB.with(credit));
+      tryStarted.await();
       try (var after =
           TccCoordinator.open(
               otherLog, config.withRuntime(stable), a.participant(), b.participant())) {
@@ -80,7 +82,7 @@ final class PostgresLogTest extends LogScenarios {
             .isEqualTo(new Outcome.Undone<>(id, "its coordinator stopped before it was decided"));
         paused.countDown();
         assertThat(stopped.get().why()).contains("another coordinator has taken over");
-        assertThat(told.get()).isInstanceOf(Outcome.Pending.class);
+        assertThat(result.get()).isInstanceOf(Outcome.Pending.class);
         assertThat(a.free()).isEqualTo(1000);
         assertThat(a.held() + b.held() + b.free()).isZero();
         assertThat(after.run(new TxId("transfer/2"), LONG, debit)).isInstanceOf(Outcome.Done.class);

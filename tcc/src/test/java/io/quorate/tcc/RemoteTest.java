@@ -38,7 +38,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Participants in other processes: real servers and connections, and what goes wrong on them. */
+/**
+ * Tests HTTP and gRPC participants over loopback connections, including transport faults.
+ */
 @Timeout(300)
 class RemoteTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -68,7 +70,7 @@ class RemoteTest {
   }
 
   @Test
-  void over_http_and_grpc_money_moves_as_in_one_process() throws Exception {
+  void a_transfer_works_across_http_and_grpc_participants() throws Exception {
     server.createContext("/bank-a", TxHttp.participant(a.participant().handler()));
     try (var grpcServer = new GrpcBytes(b.participant().handler());
         var http = HttpParticipant.builder(base.resolve("/bank-a")).build()) {
@@ -101,8 +103,10 @@ class RemoteTest {
     }
   }
 
-  /** How a call goes wrong before or after the participant has done its part. */
-  private enum Mishap {
+  /**
+   * A fault that is injected before or after the participant handles a call.
+   */
+  private enum Fault {
     LOST_BEFORE,
     ERROR_AFTER,
     TOO_EARLY,
@@ -111,18 +115,18 @@ class RemoteTest {
     DOUBLED
   }
 
-  private static void serve(BranchHandler handler, Mishap mishap, HttpExchange exchange)
+  private static void serve(BranchHandler handler, Fault fault, HttpExchange exchange)
       throws IOException {
     try (exchange) {
-      if (mishap == Mishap.TOO_EARLY) {
+      if (fault == Fault.TOO_EARLY) {
         exchange.getResponseHeaders().set("Retry-After", "0");
         exchange.sendResponseHeaders(425, -1);
-      } else if (mishap != Mishap.LOST_BEFORE) {
+      } else if (fault != Fault.LOST_BEFORE) {
         BranchRef ref =
             TxHeaders.parse(name -> exchange.getRequestHeaders().getOrDefault(name, List.of()));
         byte[] body = exchange.getRequestBody().readAllBytes();
         byte[] result = result(handler, ref, body);
-        switch (mishap) {
+        switch (fault) {
           case ERROR_AFTER -> exchange.sendResponseHeaders(500, -1);
           case REDIRECTED -> exchange.sendResponseHeaders(302, -1);
           case CUT_SHORT -> {
@@ -153,35 +157,35 @@ class RemoteTest {
   @Test
   @Tag("trap-16")
   @Tag("trap-50")
-  void answers_that_are_cut_doubled_redirected_or_lost_have_one_effect() throws Exception {
-    Deque<Mishap> mishaps = new ConcurrentLinkedDeque<>(List.of(Mishap.values()));
-    mishaps.addAll(List.of(Mishap.values()));
+  void calls_take_effect_once_despite_duplicates_redirects_and_lost_responses() throws Exception {
+    Deque<Fault> faults = new ConcurrentLinkedDeque<>(List.of(Fault.values()));
+    faults.addAll(List.of(Fault.values()));
     BranchHandler handler = a.participant().handler();
     server.createContext(
         "/bank-a",
         exchange -> {
-          Mishap mishap = mishaps.poll();
-          if (mishap == null) {
+          Fault fault = faults.poll();
+          if (fault == null) {
             TxHttp.participant(handler).handle(exchange);
           } else {
-            serve(handler, mishap, exchange);
+            serve(handler, fault, exchange);
           }
         });
     try (var http = HttpParticipant.builder(base.resolve("/bank-a")).build()) {
-      Terms patient =
-          new Terms(TIMEOUT, Desk.QUICK.tries().attempts(20), Desk.QUICK.tries().attempts(20));
-      var bankA = Participant.named("bank-a", Move.class, String.class).http(http).on(patient);
+      Terms manyRetries =
+          new Terms(TIMEOUT, FakeResource.QUICK.tries().attempts(20), FakeResource.QUICK.tries().attempts(20));
+      var bankA = Participant.named("bank-a", Move.class, String.class).http(http).on(manyRetries);
       try (var tcc = TccCoordinator.open(log, bankA)) {
         assertThat(tcc.run(TX, TIMEOUT, bankA.with(Move.from("alice", 300))))
             .isInstanceOf(Outcome.Done.class);
       }
     }
-    assertThat(mishaps).as("all have happened").isEmpty();
+    assertThat(faults).as("all have happened").isEmpty();
     assertThat(List.of(a.free(), a.held())).containsExactly(700L, 0L);
   }
 
   @Test
-  void a_service_asks_the_coordinator_over_http_and_lets_go() throws Exception {
+  void a_sweeper_queries_the_coordinator_over_http_and_cancels_an_orphan() throws Exception {
     Participant<Move, String> bankA = a.participant();
     BranchRef held = new BranchRef(TX, "bank-a", Phase.TRY, 1, new Epoch("one", 1), Instant.EPOCH);
     var unused = bankA.handler().handle(held, Codec.of(Move.class).encode(Move.from("alice", 9)));

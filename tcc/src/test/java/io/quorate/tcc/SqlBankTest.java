@@ -2,7 +2,9 @@ package io.quorate.tcc;
 
 import java.sql.SQLException;
 
-/** On a real PostgreSQL that fsyncs its log, with participants that are all SQL. */
+/**
+ * Runs the participant scenarios on PostgreSQL with {@link SqlResource} participants.
+ */
 final class SqlBankTest extends BankScenarios {
   @Override
   Bank open(String name, String isolation) throws SQLException {

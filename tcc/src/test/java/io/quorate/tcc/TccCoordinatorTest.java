@@ -39,8 +39,8 @@ class TccCoordinatorTest {
   private static final TxId TRIP = new TxId("trip/1");
 
   private final SimTransactionLog log = SimTransactionLog.on(InstantSource.system());
-  private final Desk flights = Desk.named("flights", 200);
-  private final Desk hotels = Desk.named("hotels", 90);
+  private final FakeResource flights = FakeResource.named("flights", 200);
+  private final FakeResource hotels = FakeResource.named("hotels", 90);
   private TccCoordinator tcc;
 
   @BeforeEach
@@ -58,7 +58,7 @@ class TccCoordinatorTest {
   }
 
   @Test
-  void all_are_held_then_all_are_confirmed_and_each_answer_is_told() throws Exception {
+  void successful_tries_are_confirmed_and_their_responses_are_returned() throws Exception {
     Reservation<Long> out = flights.with("LIS").as("out");
     Reservation<Long> back = flights.with("FRA").as("back");
     Outcome<TccResults> outcome = tcc.run(TRIP, LONG, out, back, hotels.with("Avenida"));
@@ -79,9 +79,9 @@ class TccCoordinatorTest {
   }
 
   @Test
-  void participants_that_are_quick_are_called_on_the_callers_own_thread() throws Exception {
+  void run_here_calls_participants_on_the_calling_thread() throws Exception {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
-    flights.fails(
+    flights.beforeEachCall(
         call -> {
           threads.add(Thread.currentThread());
           return null;
@@ -97,14 +97,14 @@ class TccCoordinatorTest {
 
   @Test
   @Tag("trap-26")
-  void one_refuses_while_another_is_under_way_and_its_late_success_is_cancelled() throws Exception {
+  void a_try_that_succeeds_after_another_was_refused_is_cancelled() throws Exception {
     CountDownLatch refused = new CountDownLatch(1);
-    hotels.fails(
+    hotels.beforeEachCall(
         call -> {
           refused.countDown();
           return call.branch().phase() == Phase.TRY ? new Refusal("full") : null;
         });
-    flights.fails(
+    flights.beforeEachCall(
         call -> {
           await(refused);
           return null;
@@ -125,7 +125,7 @@ class TccCoordinatorTest {
 
   @Test
   @Tag("trap-25")
-  void a_reservation_of_unknown_outcome_is_made_again_then_cancelled() throws Exception {
+  void a_try_with_an_unknown_outcome_is_retried_and_then_cancelled() throws Exception {
     flights.refuses(new IOException("connection reset"));
     assertThat(book())
         .isInstanceOfSatisfying(
@@ -141,20 +141,20 @@ class TccCoordinatorTest {
   @Test
   @Tag("trap-23")
   @Tag("trap-24")
-  void a_decision_that_cannot_be_delivered_waits_for_a_person_and_keeps_nobody_else_waiting()
+  void a_failing_confirm_is_parked_without_blocking_other_branches()
       throws Exception {
-    flights.fails(
+    flights.beforeEachCall(
         call -> call.branch().phase() == Phase.CONFIRM ? new IOException("no route") : null);
     Outcome<TccResults> outcome = book();
     assertThat(outcome)
         .isEqualTo(new Outcome.Parked<>(TRIP, "flights", "java.io.IOException: no route", 4));
     assertThat(hotels.confirmed()).containsExactly("trip/1#hotels");
     assertThat(tcc.operator().parked(10)).hasSize(1);
-    flights.fails(call -> null);
-    CompletableFuture<Outcome<TccResults>> told =
+    flights.beforeEachCall(call -> null);
+    CompletableFuture<Outcome<TccResults>> result =
         tcc.runAsync(TRIP, LONG, flights.with("LIS"), hotels.with("Avenida"));
     tcc.operator().resolve(TRIP, new Resolution("flights", Resolution.Action.RETRY, "ann", "T-88"));
-    Outcome<TccResults> last = told.get();
+    Outcome<TccResults> last = result.get();
     assertThat(last instanceof Outcome.Parked ? book() : last).isInstanceOf(Outcome.Done.class);
     assertThat(flights.confirmed()).containsExactly("trip/1#flights");
   }
@@ -162,9 +162,9 @@ class TccCoordinatorTest {
   @Test
   @Tag("trap-20")
   @Tag("trap-29")
-  void what_is_decided_stands_though_its_time_runs_out_before_all_have_heard() throws Exception {
+  void a_commit_decision_stands_if_the_deadline_passes_during_the_confirms() throws Exception {
     AtomicLong hoursAhead = new AtomicLong();
-    flights.fails(
+    flights.beforeEachCall(
         call -> {
           if (call.branch().phase() == Phase.CONFIRM) {
             hoursAhead.set(1);
@@ -182,8 +182,8 @@ class TccCoordinatorTest {
 
   @Test
   @Tag("trap-11")
-  void a_decision_that_the_log_does_not_take_reaches_nobody() throws Exception {
-    flights.fails(
+  void no_confirm_is_sent_if_the_decision_cannot_be_logged() throws Exception {
+    flights.beforeEachCall(
         call -> {
           if (call.branch().phase() == Phase.TRY) {
             log.failNext(AppendFault.UNAVAILABLE);
@@ -199,9 +199,9 @@ class TccCoordinatorTest {
   @ParameterizedTest
   @EnumSource(names = {"INDETERMINATE_WRITTEN", "INDETERMINATE_LOST"})
   @Tag("trap-12")
-  void a_decision_that_may_be_on_disk_is_read_back_before_anyone_hears_of_it(AppendFault fault)
+  void an_indeterminate_append_of_the_decision_is_resolved_before_confirming(AppendFault fault)
       throws Exception {
-    flights.fails(
+    flights.beforeEachCall(
         call -> {
           if (call.branch().phase() == Phase.TRY) {
             log.failNext(fault);
@@ -215,7 +215,7 @@ class TccCoordinatorTest {
   @Test
   @Tag("trap-21")
   @Tag("trap-46")
-  void an_id_stands_for_one_transaction_and_its_outcome_can_be_asked_for() throws Exception {
+  void running_an_id_again_returns_its_outcome_and_rejects_different_input() throws Exception {
     assertThat(tcc.outcome(TRIP)).isEmpty();
     assertThat(book()).isInstanceOf(Outcome.Done.class);
     assertThat(book()).isInstanceOf(Outcome.Done.class);
@@ -231,10 +231,10 @@ class TccCoordinatorTest {
 
   @Test
   @Tag("trap-21")
-  void who_cannot_wait_longer_is_told_which_way_it_goes_and_who_is_away() throws Exception {
+  void a_pending_outcome_reports_the_decision_and_the_outstanding_branches() throws Exception {
     CountDownLatch decided = new CountDownLatch(1);
     CountDownLatch back = new CountDownLatch(1);
-    flights.fails(
+    flights.beforeEachCall(
         call -> {
           if (call.branch().phase() == Phase.CONFIRM) {
             decided.countDown();
@@ -242,17 +242,17 @@ class TccCoordinatorTest {
           }
           return null;
         });
-    TccConfig hasty = TccConfig.defaults().withPatience(Duration.ZERO);
-    // Its time stands still, so that the decision is never too late.
+    TccConfig noExtraWait = TccConfig.defaults().withPatience(Duration.ZERO);
+    // The log's clock is frozen, so the transaction's deadline never passes.
     try (var other = SimTransactionLog.on(() -> Instant.EPOCH);
         var impatient =
-            TccCoordinator.open(other, hasty, flights.participant(), hotels.participant())) {
+            TccCoordinator.open(other, noExtraWait, flights.participant(), hotels.participant())) {
       Duration short_ = Duration.ofSeconds(1);
       var unused = impatient.runAsync(TRIP, short_, flights.with("LIS"), hotels.with("Avenida"));
       decided.await();
-      Outcome<TccResults> told =
+      Outcome<TccResults> result =
           impatient.run(TRIP, short_, flights.with("LIS"), hotels.with("Avenida"));
-      var pending = (Outcome.Pending<TccResults>) told;
+      var pending = (Outcome.Pending<TccResults>) result;
       assertThat(pending.direction()).isEqualTo(Outcome.Direction.FORWARD);
       assertThat(pending.waitingFor()).contains("flights");
       back.countDown();
@@ -263,21 +263,21 @@ class TccCoordinatorTest {
   }
 
   @Test
-  void cancelled_before_the_decision_nothing_remains_and_after_it_nothing_changes()
+  void a_cancel_request_takes_effect_only_before_the_decision()
       throws Exception {
-    CountDownLatch asked = new CountDownLatch(1);
+    CountDownLatch tryStarted = new CountDownLatch(1);
     CountDownLatch answer = new CountDownLatch(1);
-    flights.fails(
+    flights.beforeEachCall(
         call -> {
-          asked.countDown();
+          tryStarted.countDown();
           await(answer);
           return null;
         });
-    var told = tcc.runAsync(TRIP, LONG, flights.with("LIS"), hotels.with("Avenida"));
-    asked.await();
+    var result = tcc.runAsync(TRIP, LONG, flights.with("LIS"), hotels.with("Avenida"));
+    tryStarted.await();
     tcc.cancel(TRIP, "changed my mind").get();
     answer.countDown();
-    assertThat(told.get()).isEqualTo(new Outcome.Undone<>(TRIP, "cancelled: changed my mind"));
+    assertThat(result.get()).isEqualTo(new Outcome.Undone<>(TRIP, "cancelled: changed my mind"));
     assertThat(flights.held()).isEmpty();
     assertThat(hotels.held()).isEmpty();
 
@@ -288,7 +288,7 @@ class TccCoordinatorTest {
 
   @Test
   @Tag("trap-46")
-  void what_cannot_be_is_refused_before_anything_happens() {
+  void invalid_arguments_are_rejected_before_anything_is_logged() {
     Participant<byte[], Long> bytes =
         Participant.named("flights", byte[].class, Long.class)
             .calls((ref, input) -> new Verdict.Ok(input));
@@ -299,7 +299,7 @@ class TccCoordinatorTest {
         .isThrownBy(() -> tcc.run(TRIP, LONG, flights.with("a"), flights.with("b")))
         .withMessageContaining("Reservation.as");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> tcc.run(TRIP, LONG, Desk.named("cars", 1).with("a")))
+        .isThrownBy(() -> tcc.run(TRIP, LONG, FakeResource.named("cars", 1).with("a")))
         .withMessageContaining("cars is not registered");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> tcc.run(TRIP, Duration.ZERO, flights.with("a")))
@@ -323,11 +323,11 @@ class TccCoordinatorTest {
   }
 
   @Test
-  void an_answer_that_would_not_fit_the_log_is_none() throws Exception {
+  void an_oversized_response_cancels_the_transaction() throws Exception {
     Participant<String, String> verbose =
         Participant.named("verbose", String.class, String.class)
-            .local(Answering.with(input -> "x".repeat(Participant.ANSWER_BYTES_MAX + 1)))
-            .on(Desk.QUICK);
+            .local(StubResource.with(input -> "x".repeat(Participant.ANSWER_BYTES_MAX + 1)))
+            .on(FakeResource.QUICK);
     tcc.close();
     try (var other = log.openAnother();
         var coordinator = TccCoordinator.open(other, verbose)) {
@@ -339,14 +339,14 @@ class TccCoordinatorTest {
   }
 
   @Test
-  void a_closed_coordinator_takes_nothing_and_says_so() {
+  void a_closed_coordinator_rejects_transactions() {
     tcc.close();
     assertThat(tcc.isRunning()).isFalse();
     assertThatThrownBy(this::book).isInstanceOf(CoordinatorStoppedException.class);
   }
 
   @Test
-  void records_are_three_and_two_of_them_forced() throws Exception {
+  void a_commit_writes_three_records_and_fsyncs_two() throws Exception {
     book();
     assertThat(log.read(TRIP))
         .extracting(record -> record.kind() + " " + record.force())

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Coordinators die at every append and every message, and messages are lost, late and doubled. The
- * participants are real: their code, their barriers and their rows, in databases.
+ * Simulates a coordinator crash at every log append and every message, along with lost, delayed and duplicated messages. The participants run their real code and barriers on H2.
  */
 @Timeout(300)
 @Verifies({"INV-tx-A", "INV-tx-B", "INV-tx-C", "INV-tx-D", "INV-tx-E", "INV-tx-F", "INV-tx-G"})

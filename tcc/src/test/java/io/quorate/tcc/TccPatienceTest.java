@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which failures of a try are repeated, as planned and interactive transactions see them. */
+/**
+ * Tests which failed tries are retried, in both planned and interactive transactions.
+ */
 @Timeout(300)
 class TccPatienceTest {
   private static final Duration LONG = Duration.ofMinutes(5);
@@ -33,7 +35,7 @@ class TccPatienceTest {
 
   private Participant<String, String> answering(Function<Integer, String> answer) {
     return Participant.named("flights", String.class, String.class)
-        .local(Answering.with(seat -> answer.apply(tries.incrementAndGet())));
+        .local(StubResource.with(seat -> answer.apply(tries.incrementAndGet())));
   }
 
   private Participant<String, String> rejectedTwice() {
@@ -64,7 +66,7 @@ class TccPatienceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_participant_sets_its_own_patience(boolean isInteractive) throws Exception {
+  void a_participant_can_configure_the_retry_window_for_unsent_calls(boolean isInteractive) throws Exception {
     assertThat(run(rejectedTwice().patience(Duration.ZERO), isInteractive))
         .asString()
         .contains("Undone", "rejected before it was sent");
@@ -73,7 +75,7 @@ class TccPatienceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void an_answer_that_cannot_be_stored_is_not_asked_for_again(boolean isInteractive)
+  void a_try_whose_response_cannot_be_stored_is_not_retried(boolean isInteractive)
       throws Exception {
     var verbose = answering(number -> "x".repeat(Participant.ANSWER_BYTES_MAX + 1));
 

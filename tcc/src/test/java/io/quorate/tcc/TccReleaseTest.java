@@ -14,21 +14,23 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Participants and their types change between coordinators. */
+/**
+ * Tests application upgrades that remove a participant or change its payload types.
+ */
 @Timeout(300)
 class TccReleaseTest {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final TxId TRIP = new TxId("trip/1");
-  private static final TccConfig HASTY =
+  private static final TccConfig NO_CLOSE_WAIT =
       TccConfig.defaults().withRuntime(RuntimeConfig.defaults().withCloseWait(Duration.ZERO));
 
   private final SimTransactionLog log = SimTransactionLog.on(InstantSource.system());
-  private final Desk flights = Desk.named("flights", 200);
+  private final FakeResource flights = FakeResource.named("flights", 200);
 
   record Seat(String row) {}
 
   private final Participant<Seat, Seat> retyped =
-      Participant.named("flights", Seat.class, Seat.class).local(Answering.with(seat -> seat));
+      Participant.named("flights", Seat.class, Seat.class).local(StubResource.with(seat -> seat));
 
   @Test
   void an_ended_transaction_keeps_its_outcome_without_its_participant_or_types() throws Exception {
@@ -37,7 +39,7 @@ class TccReleaseTest {
     }
     log.persist(log.volatileAppends());
 
-    try (var tcc = TccCoordinator.open(log, Desk.named("hotels", 90).participant())) {
+    try (var tcc = TccCoordinator.open(log, FakeResource.named("hotels", 90).participant())) {
       assertThat(tcc.outcome(TRIP)).containsInstanceOf(Outcome.Done.class);
     }
     try (var tcc = TccCoordinator.open(log, retyped)) {
@@ -46,9 +48,9 @@ class TccReleaseTest {
   }
 
   @Test
-  void a_transaction_with_unreadable_payloads_is_skipped_until_the_rollback() throws Exception {
+  void a_transaction_with_unreadable_payloads_is_skipped_until_the_upgrade_is_reverted() throws Exception {
     CountDownLatch confirming = new CountDownLatch(1);
-    flights.fails(
+    flights.beforeEachCall(
         call -> {
           if (call.branch().phase() != Phase.CONFIRM) {
             return null;
@@ -57,7 +59,7 @@ class TccReleaseTest {
           TccCoordinatorTest.await(new CountDownLatch(1));
           return new InterruptedException();
         });
-    try (var tcc = TccCoordinator.open(log, HASTY, flights.participant())) {
+    try (var tcc = TccCoordinator.open(log, NO_CLOSE_WAIT, flights.participant())) {
       var unused = tcc.runAsync(TRIP, LONG, flights.with("LIS"));
       confirming.await();
     }
@@ -67,7 +69,7 @@ class TccReleaseTest {
       assertThat(tcc.operator().setAside(null, 1).getFirst().why()).contains("Seat");
     }
 
-    flights.fails(call -> null);
+    flights.beforeEachCall(call -> null);
     try (var tcc = TccCoordinator.open(log, flights.participant())) {
       assertThat(tcc.run(TRIP, LONG, flights.with("LIS"))).isInstanceOf(Outcome.Done.class);
     }

@@ -39,7 +39,7 @@ final class TccReplicasTest {
                   .withPollInterval(Duration.ofMillis(20))
                   .withCloseWait(Duration.ZERO));
 
-  private final Desk hotel = Desk.named("hotel", 80);
+  private final FakeResource hotel = FakeResource.named("hotel", 80);
   private final DataSource storage = PostgresBanks.open("log").dataSource();
   private final JdbcTransactionLog log =
       JdbcTransactionLog.open(JdbcLogConfig.builder(storage).createTables(true).build());
@@ -58,7 +58,7 @@ final class TccReplicasTest {
   /** Closes the first replica during a call of this phase. */
   private void stopFirstAt(Phase stuck) throws InterruptedException {
     CountDownLatch reached = new CountDownLatch(1);
-    hotel.fails(
+    hotel.beforeEachCall(
         call -> {
           if (call.branch().phase() != stuck || reached.getCount() == 0) {
             return null;
@@ -84,7 +84,7 @@ final class TccReplicasTest {
     second.close();
     stopFirstAt(Phase.CONFIRM);
     var changed =
-        Participant.named(name, Move.class, Move.class).local(Answering.with(move -> move));
+        Participant.named(name, Move.class, Move.class).local(StubResource.with(move -> move));
 
     try (var unable = TccCoordinator.share(log, CONFIG, changed)) {
       await().until(() -> !unable.operator().setAside(null, 1).isEmpty());
@@ -98,7 +98,7 @@ final class TccReplicasTest {
 
   @ParameterizedTest
   @CsvSource({"TRY, false", "CONFIRM, true"})
-  void a_survivor_confirms_what_was_decided_and_cancels_the_rest(Phase stuck, boolean isConfirmed)
+  void a_surviving_replica_confirms_committed_transactions_and_cancels_undecided_ones(Phase stuck, boolean isConfirmed)
       throws Exception {
     stopFirstAt(stuck);
 
@@ -144,7 +144,7 @@ final class TccReplicasTest {
   }
 
   @Test
-  void tokens_keep_growing_after_the_log_went_back_in_time() throws Exception {
+  void fencing_tokens_keep_increasing_after_the_log_is_restored() throws Exception {
     long highest = second.epoch().number();
     try (Connection connection = storage.getConnection();
         var statement = connection.createStatement()) {
@@ -156,7 +156,7 @@ final class TccReplicasTest {
                 first.epoch().number() > highest
                     && first.state().status() == CoordinatorState.Status.RUNNING);
     List<Long> tokens = new CopyOnWriteArrayList<>();
-    hotel.fails(
+    hotel.beforeEachCall(
         call -> {
           tokens.add(call.branch().epoch().number());
           return null;

@@ -17,14 +17,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a trace shows of a transaction, by a real SDK. */
+/**
+ * Checks the spans of a transaction with the OpenTelemetry SDK.
+ */
 @Timeout(300)
 class TelemetryTest {
   @Test
   void a_transaction_is_a_span_and_each_call_one_of_its_children() throws Exception {
     InMemorySpanExporter spans = InMemorySpanExporter.create();
-    Desk flights = Desk.named("flights", 200);
-    Desk hotels = Desk.named("hotels", 90);
+    FakeResource flights = FakeResource.named("flights", 200);
+    FakeResource hotels = FakeResource.named("hotels", 90);
     try (OpenTelemetrySdk sdk =
             OpenTelemetrySdk.builder()
                 .setTracerProvider(

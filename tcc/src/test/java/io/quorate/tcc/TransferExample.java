@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import javax.sql.DataSource;
 
-/** The chapter's examples, compiled and run. */
+/** The examples from the module's README. */
 final class TransferExample {
   private TransferExample() {}
 

@@ -9,9 +9,7 @@ import java.time.Duration;
 import java.util.Random;
 
 /**
- * A process that moves money between two databases until it is killed, and says of each transfer
- * what it was told: {@code DONE id.} or {@code UNDONE id.}, with a full stop so that a line that
- * was cut is known.
+ * A process that runs transfers between two databases until it is killed. It prints each outcome as {@code DONE id.} or {@code UNDONE id.}; the final period shows that the line is complete.
  */
 final class TransferProcess {
   static final int ACCOUNTS = 10;
@@ -24,25 +22,29 @@ final class TransferProcess {
     return "account-" + number;
   }
 
-  /** Every other life fsyncs nothing but its decisions. */
+  /**
+   * Returns the configuration. With a lease, the coordinator does not fsync before the tries.
+   */
   static TccConfig config(boolean leased) {
     TccConfig config =
         TccConfig.defaults().withRuntime(RuntimeConfig.defaults().withOwner("transfers"));
     return leased ? config.leased(LEASE) : config;
   }
 
-  /** Arguments: the log's directory, the addresses of both databases, the number of this life. */
+  /**
+   * The arguments are the log directory, the two JDBC URLs and the round. Odd rounds use a lease.
+   */
   public static void main(String[] args) throws Exception {
     Participant<Move, String> a =
         PostgresBanks.at("bank-a", args[1], "read committed").participant();
     Participant<Move, String> b =
         PostgresBanks.at("bank-b", args[2], "read committed").participant();
-    int life = Integer.parseInt(args[3]);
+    int round = Integer.parseInt(args[3]);
     var log = FileTransactionLog.open(Path.of(args[0]));
-    var tcc = TccCoordinator.open(log, config(life % 2 == 1), a, b);
+    var tcc = TccCoordinator.open(log, config(round % 2 == 1), a, b);
     for (int client = 0; client < CLIENTS; client++) {
-      int mine = client;
-      Thread.ofPlatform().start(() -> transfer(tcc, a, b, life, mine));
+      int clientId = client;
+      Thread.ofPlatform().start(() -> transfer(tcc, a, b, round, clientId));
     }
   }
 
@@ -50,20 +52,20 @@ final class TransferProcess {
       TccCoordinator tcc,
       Participant<Move, String> a,
       Participant<Move, String> b,
-      int life,
+      int round,
       int client) {
-    Random random = new Random(life * 1000L + client);
+    Random random = new Random(round * 1000L + client);
     for (int i = 0; ; i++) {
-      TxId id = new TxId("life-%d/%d/%d".formatted(life, client, i));
+      TxId id = new TxId("life-%d/%d/%d".formatted(round, client, i));
       long cents = 1L + random.nextInt(400);
-      boolean there = random.nextBoolean();
+      boolean isFromA = random.nextBoolean();
       Move out = Move.from(account(random.nextInt(ACCOUNTS)), cents);
       Move in = Move.to(account(random.nextInt(ACCOUNTS)), cents);
       try {
         Outcome<TccResults> outcome =
-            tcc.run(id, Duration.ofSeconds(2), (there ? a : b).with(out), (there ? b : a).with(in));
-        String told = outcome.getClass().getSimpleName().toUpperCase(java.util.Locale.ROOT);
-        System.out.println(told + " " + id + ".");
+            tcc.run(id, Duration.ofSeconds(2), (isFromA ? a : b).with(out), (isFromA ? b : a).with(in));
+        String outcomeName = outcome.getClass().getSimpleName().toUpperCase(java.util.Locale.ROOT);
+        System.out.println(outcomeName + " " + id + ".");
       } catch (Exception failed) {
         System.out.println("FAILED " + failed);
         return;

@@ -1,4 +1,6 @@
-/** Reservations that are confirmed all together or not at all, on real databases and in pieces. */
+/**
+ * Tests of TCC transactions, with in-memory, database and remote participants.
+ */
 @NullMarked
 package io.quorate.tcc;
 

@@ -19,36 +19,38 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** After an outage, everything is in doubt at once. */
+/**
+ * Tests the recovery of a large backlog of unfinished transactions after an outage.
+ */
 @Timeout(300)
 @Tag("repeat")
-class CrowdTest {
+class RecoveryBacklogTest {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final int IN_DOUBT = 600;
-  private static final int AT_ONCE = 16;
+  private static final int CONCURRENCY = 16;
 
-  private final Desk flights = Desk.named("flights", 200);
-  private final Participant<String, Long> patient = flights.participant().on(Terms.defaults());
-  private final AtomicInteger inside = new AtomicInteger();
-  private final AtomicInteger most = new AtomicInteger();
+  private final FakeResource flights = FakeResource.named("flights", 200);
+  private final Participant<String, Long> retrying = flights.participant().on(Terms.defaults());
+  private final AtomicInteger inFlight = new AtomicInteger();
+  private final AtomicInteger peakInFlight = new AtomicInteger();
 
   private static TccConfig config() {
     return TccConfig.defaults()
         .withRuntime(
             RuntimeConfig.defaults()
                 .withOwner("trips")
-                .withRecoveriesMax(AT_ONCE)
+                .withRecoveriesMax(CONCURRENCY)
                 .withPollInterval(Duration.ofMillis(1))
                 .withCloseWait(Duration.ZERO));
   }
 
   @Test
   @Tag("trap-47")
-  void hundreds_in_doubt_are_confirmed_a_few_at_a_time_past_one_that_never_answers()
+  void recovery_limits_its_concurrency_and_is_not_blocked_by_a_failing_transaction()
       throws Exception {
     var log = SimTransactionLog.on(InstantSource.system());
     CountDownLatch decided = new CountDownLatch(IN_DOUBT);
-    flights.fails(
+    flights.beforeEachCall(
         call -> {
           if (call.branch().phase() == Phase.CONFIRM) {
             decided.countDown();
@@ -57,27 +59,27 @@ class CrowdTest {
           }
           return null;
         });
-    try (var first = TccCoordinator.open(log, config(), patient)) {
+    try (var first = TccCoordinator.open(log, config(), retrying)) {
       for (int i = 0; i < IN_DOUBT; i++) {
-        var unused = first.runAsync(new TxId("trip/" + i), LONG, patient.with("LIS"));
+        var unused = first.runAsync(new TxId("trip/" + i), LONG, retrying.with("LIS"));
       }
       decided.await();
     }
     TxId poisoned = new TxId("trip/0");
     AtomicBoolean hasFailed = new AtomicBoolean();
-    flights.fails(
+    flights.beforeEachCall(
         call -> {
           if (call.tx().equals(poisoned) && hasFailed.getAndSet(true)) {
             // A retry holds no recovery slot, so it does not count against the limit.
             return new IOException("never");
           }
-          most.accumulateAndGet(inside.incrementAndGet(), Math::max);
+          peakInFlight.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
           Thread.onSpinWait();
-          inside.decrementAndGet();
+          inFlight.decrementAndGet();
           return call.tx().equals(poisoned) ? new IOException("never") : null;
         });
     try (var next = log.openAnother();
-        var second = TccCoordinator.open(next, config(), patient)) {
+        var second = TccCoordinator.open(next, config(), retrying)) {
       for (int i = 1; i < IN_DOUBT; i++) {
         TxId id = new TxId("trip/" + i);
         await().until(() -> second.outcome(id).orElseThrow() instanceof Outcome.Done);
@@ -86,7 +88,7 @@ class CrowdTest {
           .extracting(head -> head.tx())
           .containsExactly(poisoned);
       assertThat(flights.confirmed()).hasSize(IN_DOUBT - 1);
-      assertThat(most.get()).as("calls at the same time").isLessThanOrEqualTo(AT_ONCE);
+      assertThat(peakInFlight.get()).as("calls at the same time").isLessThanOrEqualTo(CONCURRENCY);
     }
   }
 }

@@ -15,10 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A participant in memory that sorts out its calls by itself, and does as it is told: answers a
- * price, refuses, fails or waits.
+ * An idempotent in-memory participant that responds with a fixed price. Tests can make its calls refuse, fail or block.
  */
-final class Desk implements Resource<String, Long> {
+final class FakeResource implements Resource<String, Long> {
   private static final Retry SOON = Retry.exponential(Duration.ofMillis(1), Duration.ofMillis(5));
 
   /** Three attempts to reserve, and four to deliver the decision. */
@@ -32,13 +31,13 @@ final class Desk implements Resource<String, Long> {
   private final List<Phase> calls = new CopyOnWriteArrayList<>();
   private volatile @Nullable Function<TccCall<Long>, @Nullable Exception> failure;
 
-  private Desk(String name, long price) {
+  private FakeResource(String name, long price) {
     this.price = price;
     this.participant = Participant.named(name, String.class, Long.class).local(this).on(QUICK);
   }
 
-  static Desk named(String name, long price) {
-    return new Desk(name, price);
+  static FakeResource named(String name, long price) {
+    return new FakeResource(name, price);
   }
 
   Participant<String, Long> participant() {
@@ -49,20 +48,24 @@ final class Desk implements Resource<String, Long> {
     return participant.with(what);
   }
 
-  /** Each try from now on. */
+  /**
+   * Makes every subsequent try throw the given exception.
+   */
   void refuses(Exception refusal) {
     failure = call -> call.branch().phase() == Phase.TRY ? refusal : null;
   }
 
-  /** Each call for which {@code what} gives an exception; it may also wait. */
-  void fails(Function<TccCall<Long>, @Nullable Exception> what) {
+  /**
+   * Sets a hook that runs before each call. It may block, or return an exception for the call to throw.
+   */
+  void beforeEachCall(Function<TccCall<Long>, @Nullable Exception> what) {
     failure = what;
   }
 
   private void enter(TccCall<Long> call) throws Exception {
     calls.add(call.branch().phase());
-    Function<TccCall<Long>, @Nullable Exception> fails = failure;
-    Exception thrown = fails == null ? null : fails.apply(call);
+    Function<TccCall<Long>, @Nullable Exception> beforeEachCall = failure;
+    Exception thrown = beforeEachCall == null ? null : beforeEachCall.apply(call);
     if (thrown != null) {
       throw thrown;
     }
@@ -97,12 +100,16 @@ final class Desk implements Resource<String, Long> {
     cancelled.add(key(call));
   }
 
-  /** As a service without a memory for what was cancelled before it came. */
+  /**
+   * Clears the record of cancels, to simulate a service that accepts a try after its cancel.
+   */
   void forget() {
     cancelled.clear();
   }
 
-  /** What is neither confirmed nor cancelled. */
+  /**
+   * Returns the reservations that are neither confirmed nor cancelled.
+   */
   Set<String> held() {
     return Set.copyOf(held);
   }
@@ -115,7 +122,9 @@ final class Desk implements Resource<String, Long> {
     return new TreeSet<>(cancelled);
   }
 
-  /** Every call that came, repeated ones too. */
+  /**
+   * Returns the phases of all calls received, including duplicates.
+   */
   List<Phase> calls() {
     return List.copyOf(calls);
   }

@@ -2,10 +2,12 @@ package io.quorate.tcc;
 
 import java.util.function.Function;
 
-/** Holds nothing, and answers. */
-record Answering<I, R>(Function<I, R> answer) implements Resource<I, R> {
-  static <I, R> Answering<I, R> with(Function<I, R> answer) {
-    return new Answering<>(answer);
+/**
+ * A stub resource that reserves nothing and computes its response from the input.
+ */
+record StubResource<I, R>(Function<I, R> answer) implements Resource<I, R> {
+  static <I, R> StubResource<I, R> with(Function<I, R> answer) {
+    return new StubResource<>(answer);
   }
 
   @Override
