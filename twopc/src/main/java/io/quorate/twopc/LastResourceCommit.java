@@ -81,7 +81,7 @@ final class LastResourceCommit {
   }
 
   CompletableFuture<Outcome<TxId>> commit(
-      TransactionCompletion completion,
+      CommitStrategies strategies,
       TwoPhaseTransaction tx,
       EnlistedBranch[] writers,
       EnlistedBranch lastResource,
@@ -90,11 +90,11 @@ final class LastResourceCommit {
     for (EnlistedBranch part : writers) {
       String refusal = part.equals(lastResource) ? null : prepared.prepare(part);
       if (refusal != null) {
-        return completedFuture(completion.undo(tx, refusal));
+        return completedFuture(strategies.outcomes().undo(tx, refusal));
       }
     }
     if (prepared.isEmpty()) {
-      return completion.commitOnePhase(tx, lastResource);
+      return strategies.commitOnePhase(tx, lastResource);
     }
     PostgresBranch branch = (PostgresBranch) lastResource.branch();
     Instant at;
@@ -102,16 +102,16 @@ final class LastResourceCommit {
       at = log.now();
       log.append(branch.rawConnection(), epoch, protocol.enlist(tx.id(), prepared.opening().encode(), at));
     } catch (Throwable refused) {
-      return completedFuture(completion.undo(tx, String.valueOf(refused.getMessage())));
+      return completedFuture(strategies.outcomes().undo(tx, String.valueOf(refused.getMessage())));
     }
     Verdict verdict = lastResource.commitOnePhase();
     if (verdict instanceof Verdict.Unknown) {
       lastResource.markInDoubt();
       verdict = pollCommitResult(tx.id(), branch, timeout);
     }
-    CompletableFuture<Outcome<TxId>> outcome = finishPrepared(completion, tx, prepared, at, verdict);
+    CompletableFuture<Outcome<TxId>> outcome = finishPrepared(strategies, tx, prepared, at, verdict);
     if (outcome == null) {
-      tx.leaveInDoubt(() -> finishPrepared(completion, tx, prepared, at, commitResult(tx.id(), branch)) != null);
+      tx.leaveInDoubt(() -> finishPrepared(strategies, tx, prepared, at, commitResult(tx.id(), branch)) != null);
       return completedFuture(
           new Outcome.Pending<>(tx.id(), Outcome.Direction.UNDECIDED, List.of(lastResource.name())));
     }
@@ -156,13 +156,13 @@ final class LastResourceCommit {
    * Commits or rolls back the prepared branches to match the last resource. Returns {@code null} if the outcome of its COMMIT is still unknown.
    */
   private static @Nullable CompletableFuture<Outcome<TxId>> finishPrepared(
-      TransactionCompletion completion, TwoPhaseTransaction tx, PreparedBranches prepared, Instant at, Verdict commitResult) {
+      CommitStrategies strategies, TwoPhaseTransaction tx, PreparedBranches prepared, Instant at, Verdict commitResult) {
     return switch (commitResult) {
       case Verdict.Ok committed -> {
         tx.keep(prepared.parts());
-        yield completion.deliverCommit(tx, prepared.opening(), at);
+        yield strategies.deliverCommit(tx, prepared.opening(), at);
       }
-      case Verdict.No(String reason) -> completedFuture(completion.undo(tx, reason));
+      case Verdict.No(String reason) -> completedFuture(strategies.outcomes().undo(tx, reason));
       case Verdict.Conflict conflict -> null;
       case Verdict.Unknown unknown -> null;
       case Verdict.Ongoing ongoing -> null;

@@ -74,7 +74,7 @@ final class Sessions {
   }
 
   /**
-   * See {@link TransactionCompletion#handOverEarlyCommits}.
+   * See {@link OutcomeHandler#handOverEarlyCommits}.
    */
   void handOverEarlyCommits() {
     Session session = latest;

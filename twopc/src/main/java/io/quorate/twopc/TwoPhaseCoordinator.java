@@ -230,7 +230,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
         }
         throw failed;
       }
-      return TransactionCompletion.with(value, tx.commit());
+      return OutcomeHandler.with(value, tx.commit());
     }
   }
 
@@ -278,7 +278,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
         Optional.ofNullable(branches.live().get(tx))
             .filter(TwoPhaseTransaction::hasCallerStoppedWaiting)
             .map(TwoPhaseTransaction::pending);
-    return runtime.outcome(tx).map(outcome -> TransactionCompletion.with(tx, outcome)).or(() -> local);
+    return runtime.outcome(tx).map(outcome -> OutcomeHandler.with(tx, outcome)).or(() -> local);
   }
 
   /** Queries all participants for their prepared transactions, without modifying any of them. */

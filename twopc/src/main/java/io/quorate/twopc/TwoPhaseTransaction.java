@@ -9,6 +9,7 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -307,6 +308,18 @@ public final class TwoPhaseTransaction implements AutoCloseable {
       }
     }
     return false;
+  }
+
+  /**
+   * Applies the call timeout as a network timeout to the transaction's connections. This is skipped when the runtime enforces the timeout, because it costs a virtual thread one timer per read.
+   */
+  void applyNetworkTimeout(Duration callTimeout) {
+    for (EnlistedBranch part : parts) {
+      EnlistedConnection enlisted = part.branch().enlistedConnection();
+      if (enlisted != null) {
+        enlisted.applyNetworkTimeout(callTimeout);
+      }
+    }
   }
 
   TransactionCompletion completion() {

@@ -1,0 +1,72 @@
+package io.quorate.twopc;
+
+import io.quorate.core.internal.DetachedThreads;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.runtime.CallScope;
+import io.quorate.core.tx.runtime.OutcomeFutures;
+import io.quorate.core.tx.runtime.TransactionRuntime;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Runs blocking commits off the caller's thread, so that the caller can return after {@link
+ * TwoPhaseConfig#answerWithin} even if a driver, a pool or the log hangs.
+ */
+final class CommitExecutor {
+  private final TransactionRuntime runtime;
+  private final TwoPhaseConfig config;
+  private final CommitStrategies strategies;
+
+  /**
+   * Runs commits for callers on platform threads. Idle threads exit, so it needs no shutdown.
+   */
+  private final Executor threads =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          1,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          DetachedThreads.of(Thread.ofPlatform().daemon().name("quorate-twopc-commit-", 0)));
+
+  CommitExecutor(TransactionRuntime runtime, TwoPhaseConfig config, CommitStrategies strategies) {
+    this.runtime = runtime;
+    this.config = config;
+    this.strategies = strategies;
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // The inner future is composed.
+  CompletableFuture<Outcome<TxId>> commitAsync(TwoPhaseTransaction tx) {
+    CallScope.Surroundings caller = runtime.here();
+    Supplier<CompletableFuture<Outcome<TxId>>> commit =
+        () -> {
+          CallScope.Scope scope = caller.enter();
+          try {
+            return strategies.commitActive(tx);
+          } finally {
+            scope.close();
+          }
+        };
+    return CompletableFuture.supplyAsync(
+            commit, Thread.currentThread().isVirtual() ? Thread::startVirtualThread : threads)
+        .thenCompose(Function.identity());
+  }
+
+  Outcome<TxId> await(TwoPhaseTransaction tx, CompletableFuture<Outcome<TxId>> future) {
+    try {
+      return OutcomeFutures.get(future, config.answerWithin(), tx::leavePending);
+    } catch (ExecutionException broken) {
+      if (broken.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw new IllegalStateException("transaction " + tx.id() + ": " + broken.getCause(), broken);
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package io.quorate.twopc;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.runtime.OutcomeFutures;
+import io.quorate.core.tx.runtime.TransactionRuntime;
+import io.quorate.twopc.TwoPhaseTransaction.Stage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Concludes a transaction in this process: derives the {@link Outcome} for its caller, and releases,
+ * rolls back or hands over its branches accordingly.
+ */
+final class OutcomeHandler {
+  private static final Logger LOGGER = LoggerFactory.getLogger(TwoPhaseCoordinator.class);
+
+  private final TransactionRuntime runtime;
+  private final Branches branches;
+
+  OutcomeHandler(TransactionRuntime runtime, Branches branches) {
+    this.runtime = runtime;
+    this.branches = branches;
+  }
+
+  CompletableFuture<Outcome<TxId>> trackOutcome(
+      TwoPhaseTransaction tx,
+      Supplier<CompletableFuture<Outcome<byte[]>>> start,
+      Function<String, Outcome<TxId>> onStartFailure) {
+    CompletableFuture<Outcome<byte[]>> future;
+    try {
+      future = start.get();
+    } catch (RuntimeException refused) {
+      return completedFuture(onStartFailure.apply(String.valueOf(refused.getMessage())));
+    }
+    // For any other outcome onOutcome may call a database, which must not block the thread that
+    // runs the protocol.
+    OutcomeFutures.completeDirectlyIf(
+        future, outcome -> outcome instanceof Outcome.Done && !tx.hasReaders());
+    return future.handle(
+        (outcome, refused) ->
+            refused == null ? onOutcome(tx, outcome) : onStartFailure.apply(refused.toString()));
+  }
+
+  private Outcome<TxId> onOutcome(TwoPhaseTransaction tx, Outcome<byte[]> outcome) {
+    if (outcome instanceof Outcome.Pending) {
+      return pending(tx);
+    }
+    if (outcome instanceof Outcome.Done || outcome instanceof Outcome.Undone) {
+      return ended(tx, with(tx.id(), outcome));
+    }
+    tx.releaseReaders(false); // Do not hold the readers' locks while waiting for an operator.
+    return with(tx.id(), outcome);
+  }
+
+  /**
+   * Returns the same outcome with a different result value.
+   */
+  static <R> Outcome<R> with(R value, Outcome<?> outcome) {
+    return OutcomeFutures.mapValue(outcome, ignored -> value);
+  }
+
+  Outcome<TxId> ended(TwoPhaseTransaction tx, Outcome<TxId> outcome) {
+    tx.ended();
+    boolean isDone = outcome instanceof Outcome.Done;
+    if (isDone) {
+      tx.decided(true);
+    }
+    // After an early response the writers have yet to commit, so this cleanup is left to the
+    // coordinator's listener for TxEvent.Ended.
+    if (!tx.isAnsweredEarly() || !isDone) {
+      tx.releaseReaders(isDone);
+      branches.live().remove(tx.id());
+    }
+    return outcome;
+  }
+
+  Outcome<TxId> hazard(TwoPhaseTransaction tx, List<String> facts) {
+    LOGGER.error("conflicting results tx={} facts={}; compare the databases", tx.id(), facts);
+    return ended(tx, new Outcome.Hazard<>(tx.id(), facts));
+  }
+
+  /**
+   * Handles a transaction that the runtime could not finish because the log is unavailable or the coordinator has stopped. The decision may have been logged regardless, so no branch is rolled back.
+   */
+  Outcome<TxId> pending(TwoPhaseTransaction tx) {
+    for (EnlistedBranch part : tx.parts()) {
+      part.detach(); // The log may be waiting for a connection from the same pool.
+    }
+    Outcome<byte[]> known;
+    try {
+      known = runtime.outcome(tx.id()).orElse(null);
+    } catch (Throwable unreachable) {
+      known = null;
+    }
+    if (known instanceof Outcome.Done<byte[]> || known instanceof Outcome.Undone<byte[]>) {
+      return onOutcome(tx, known);
+    }
+    if (known instanceof Outcome.Pending<byte[]> open
+        && open.direction() != Outcome.Direction.UNDECIDED) {
+      tx.decided(open.direction() == Outcome.Direction.FORWARD);
+    }
+    if (!runtime.isRunning()) {
+      leave(tx);
+    }
+    return tx.leavePending();
+  }
+
+  /**
+   * Rolls back all branches of a transaction that has no commit decision. An unreachable branch that is prepared is rolled back by a later recovery scan.
+   */
+  Outcome<TxId> undo(TwoPhaseTransaction tx, String why) {
+    List<String> facts = new ArrayList<>(0);
+    for (EnlistedBranch part : tx.parts()) {
+      if (wasEnded(part.branch())) {
+        facts.add(
+            part.name()
+                + ": the application has committed or rolled back a part by itself; check its rows,"
+                + " all else was rolled back");
+      }
+      Verdict verdict = part.perform(Phase.CANCEL, 1);
+      if (verdict instanceof Verdict.Conflict(String fact)) {
+        facts.add(part.name() + ": " + fact);
+      } else if (verdict instanceof Verdict.Unknown) {
+        part.branch().leave(); // Nothing else would close its connection.
+      }
+    }
+    return facts.isEmpty() ? ended(tx, new Outcome.Undone<>(tx.id(), why)) : hazard(tx, facts);
+  }
+
+  private static boolean wasEnded(Branch branch) {
+    EnlistedConnection enlisted = branch.enlistedConnection();
+    try {
+      return enlisted != null && branch.isWorking() && enlisted.guard().wasEnded(true);
+    } catch (Throwable connectionLost) {
+      return false;
+    }
+  }
+
+  /**
+   * Hands transactions over to the next coordinator if their callers received an early {@code Done} and some branches have not committed yet.
+   */
+  void handOverEarlyCommits() {
+    for (TwoPhaseTransaction tx : branches.live().values()) {
+      if (tx.isAnsweredEarly() && tx.stage() == Stage.ENDED) {
+        leave(tx);
+      }
+    }
+  }
+
+  /**
+   * Gives up the transaction's connections, so that another coordinator can end its branches.
+   */
+  private void leave(TwoPhaseTransaction tx) {
+    branches.live().remove(tx.id());
+    for (EnlistedBranch part : tx.all()) {
+      part.branch().leave();
+    }
+  }
+}
