@@ -16,9 +16,8 @@ public final class BoundedWait {
   private BoundedWait() {}
 
   /**
-   * Runs it on a daemon thread and throws what it throws in time. An interrupt is kept for later.
-   *
-   * @return whether it has ended; otherwise it goes on
+   * Runs {@code work} on a daemon thread, and rethrows its exception if it fails within the timeout. Preserves the interrupt status.
+   * @return whether the work finished in time; if not, it continues in the background
    */
   public static boolean run(String thread, Duration atMost, Runnable work) {
     try {

@@ -7,8 +7,7 @@ import java.security.PublicKey;
 import java.security.Signature;
 
 /**
- * Checks keys before they are used: TLS would notice a wrong one only in each handshake.
- *
+ * Validates a key pair when it is loaded. TLS itself would detect a mismatch only by failing every handshake.
  * @hidden
  */
 @Internal

@@ -1,4 +1,6 @@
-/** What modules that reload certificates share. */
+/**
+ * Key validation for the modules that reload TLS certificates.
+ */
 @NullMarked
 package io.quorate.core.tls;
 

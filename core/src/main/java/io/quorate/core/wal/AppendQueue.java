@@ -9,24 +9,32 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where appenders and the writer meet: assigns positions, encodes records into one of two batches
- * while the writer writes the other, and blocks appenders when there is no room. All state is
- * guarded by one lock, never held over IO.
+ * The double buffer between appenders and the writer. It assigns positions, encodes records into one batch while the writer flushes the other, and blocks appenders when the batch is full. All state is guarded by one lock, which the writer does not hold during I/O.
+ * 
+ * <p>A <em>spare</em> is the preallocated file for the next segment. A <em>seal</em> is an empty frame, written when the log becomes idle, that proves to recovery that the previous batch was durable.
  */
 final class AppendQueue {
-  /** No room now, and the caller did not want to wait. */
+  /**
+   * Returned instead of blocking when the runtime is inline. The caller flushes and retries.
+   */
   static final long NO_ROOM = -1;
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
   private static final long SPARE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The segment after the current one. At most one preparation is under way at any time. */
+  /**
+   * The state of the next segment's file. At most one preallocation is in progress at any time.
+   */
   private enum Spare {
-    /** Planned to be used, or being prepared: wait. */
+    /**
+     * Preallocation has not finished; an append that needs the next segment waits.
+     */
     PENDING,
     READY,
     REFUSED,
-    /** Refused, and being tried once more. */
+    /**
+     * Preallocation failed, and another attempt is in progress.
+     */
     RETRYING
   }
 
@@ -41,7 +49,9 @@ final class AppendQueue {
   private final String directory;
   private final DurableGate gate;
 
-  /** Asks for a spare; set once, before any append. */
+  /**
+   * Starts the preallocation of a spare.
+   */
   private final Runnable prepareSpare;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -54,17 +64,25 @@ final class AppendQueue {
   private @Nullable Batch idle;
   private Segment current;
 
-  /** Where the next record goes. Written under the lock. */
+  /**
+   * The position of the next record. Written under the lock.
+   */
   private volatile long tail;
 
-  /** Up to here, a caller has asked for durability, so that the writer need not be told again. */
-  private volatile long hurriedTo;
+  /**
+   * The position up to which a flush has been requested, so the writer needs no further signal.
+   */
+  private volatile long flushRequestedTo;
 
-  /** Whether the last thing before {@code tail} is a seal, or nothing needs one. */
+  /**
+   * Whether the log ends with a seal, or has no records that need one.
+   */
   private boolean sealed;
 
-  /** Whether the writer sleeps without a time at which it looks for work by itself. */
-  private boolean resting;
+  /**
+   * Whether the writer waits without a timeout, so that even a lazy append has to wake it.
+   */
+  private boolean writerWaitsIndefinitely;
 
   private long lastWorkNanos;
   private Spare spare = Spare.PENDING;
@@ -86,7 +104,7 @@ final class AppendQueue {
     this.gate = gate;
     this.current = current;
     this.tail = tail;
-    this.hurriedTo = tail;
+    this.flushRequestedTo = tail;
     this.sealed = sealed;
     this.prepareSpare = prepareSpare;
     this.lastWorkNanos = runtime.ticker().nanos();
@@ -99,7 +117,9 @@ final class AppendQueue {
     return tail;
   }
 
-  /** Appends one record; {@link #NO_ROOM} only where the runtime is inline. */
+  /**
+   * Queues one record and returns its end position, or {@link #NO_ROOM} if an inline log would block.
+   */
   long append(
       int type,
       int stream,
@@ -111,13 +131,13 @@ final class AppendQueue {
     lock.lock();
     try {
       int bytes = Frame.bytes(payload.remaining());
-      if (!place(bytes, wanted)) {
+      if (!awaitSpace(bytes, wanted)) {
         return NO_ROOM;
       }
       int flags = forced ? Frame.FORCED : 0;
       long now = runtime.ticker().nanos();
       encode(filling.used(), tail, type, stream, word0, word1, payload, flags);
-      take(bytes, now, forced);
+      commit(bytes, now, forced);
       return tail;
     } finally {
       lock.unlock();
@@ -128,7 +148,7 @@ final class AppendQueue {
   long appendAll(List<WalEntry> entries, int bytes, boolean forced, Room wanted) {
     lock.lock();
     try {
-      if (!place(bytes, wanted)) {
+      if (!awaitSpace(bytes, wanted)) {
         return NO_ROOM;
       }
       long now = runtime.ticker().nanos();
@@ -144,7 +164,7 @@ final class AppendQueue {
         at += length;
         start += length;
       }
-      take(bytes, now, forced);
+      commit(bytes, now, forced);
       return tail;
     } finally {
       lock.unlock();
@@ -152,13 +172,13 @@ final class AppendQueue {
   }
 
   /** Waits until {@code bytes} fit into the batch and the segment. */
-  private boolean place(int bytes, Room wanted) {
+  private boolean awaitSpace(int bytes, Room wanted) {
     for (; ; ) {
       requireUsable();
       boolean queueHasRoom = filling.isEmpty() || filling.used() + bytes <= config.queueBytesMax();
       boolean fits = queueHasRoom && fitsSegment(bytes);
       if (isFull() && (wanted == Room.NORMAL || (queueHasRoom && !fits))) {
-        refuse();
+        rejectIfStillFull();
       } else if (fits) {
         filling.ensure(bytes);
         return true;
@@ -167,7 +187,8 @@ final class AppendQueue {
         roll();
         return true;
       } else {
-        hurryFilling(); // What is queued may be LAZY, and has to make room now.
+        // The queued records may all be lazy, so request a flush to free the buffer.
+        flushFilling();
         if (runtime.inline()) {
           return false;
         }
@@ -181,9 +202,7 @@ final class AppendQueue {
   }
 
   /**
-   * Whether {@link Room#NORMAL} is granted; if not, tries for a spare again when it is time. A log
-   * that has failed or is closed does not count as full: a caller told that it is full would wait
-   * for room for ever.
+   * Returns whether there is disk space for {@link Room#NORMAL} appends, and periodically retries the preallocation if there is not. A failed or closed log is not reported as full, because the caller would then wait for space forever.
    */
   boolean hasRoom() {
     lock.lock();
@@ -200,7 +219,9 @@ final class AppendQueue {
     }
   }
 
-  /** A seal must fit behind it. */
+  /**
+   * Returns whether {@code bytes} and a following seal fit in the current segment.
+   */
   private boolean fitsSegment(int bytes) {
     return tail + bytes + Frame.HEADER_BYTES <= current.limit();
   }
@@ -215,8 +236,10 @@ final class AppendQueue {
     spare = Spare.PENDING;
   }
 
-  /** Throws, unless it is time to try for a spare again and that succeeds at once. */
-  private void refuse() {
+  /**
+   * Throws {@link WalFullException}, unless a retry of the preallocation is due and succeeds immediately.
+   */
+  private void rejectIfStillFull() {
     if (runtime.ticker().nanos() - refusedNanos >= SPARE_RETRY_NANOS) {
       retrySpare();
     }
@@ -225,7 +248,9 @@ final class AppendQueue {
     }
   }
 
-  /** Tries once more for a spare that was refused. */
+  /**
+   * Retries a failed preallocation.
+   */
   void retrySpare() {
     lock.lock();
     try {
@@ -239,12 +264,9 @@ final class AppendQueue {
   }
 
   /**
-   * Writes a record behind what the batch uses, where the batch has been made large enough.
-   * Whatever this throws (no memory, a payload that cannot be read) has changed nothing: the bytes
-   * count only once they are taken.
-   *
-   * @param at where in the batch
-   * @param start the position that becomes the record's
+   * Encodes a record into the unused part of the batch, which must be large enough. If this method throws, the queue is unchanged, because the bytes become part of the batch only in {@link #commit}.
+   * @param at the offset in the batch
+   * @param start the record's position in the log
    */
   private void encode(
       int at,
@@ -276,10 +298,12 @@ final class AppendQueue {
     frame.encode(target, at, current.salt(), crc);
   }
 
-  /** What was encoded counts from here on. Cannot fail half way. */
-  private void take(int bytes, long nowNanos, boolean forced) {
+  /**
+   * Adds the encoded bytes to the batch and advances the tail. Cannot fail partway.
+   */
+  private void commit(int bytes, long nowNanos, boolean forced) {
     boolean first = filling.isEmpty();
-    filling.take(bytes, nowNanos);
+    filling.commit(bytes, nowNanos);
     tail = filling.end();
     sealed = false;
     appended(forced, first);
@@ -293,18 +317,20 @@ final class AppendQueue {
     long now = runtime.ticker().nanos();
     filling.ensure(Frame.HEADER_BYTES);
     encode(filling.used(), tail, 0, 0, 0, 0, NOTHING, Frame.SEAL);
-    filling.take(Frame.HEADER_BYTES, now);
+    filling.commit(Frame.HEADER_BYTES, now);
     tail = filling.end();
     sealed = true;
   }
 
-  /** Tells the writer, unless it would only find that there is nothing to do yet. */
+  /**
+   * Wakes the writer if the batch is due, or if the writer has to start timing a lazy record.
+   */
   private void appended(boolean forced, boolean first) {
     if (forced) {
-      hurriedTo = tail;
-      filling.hurry();
+      flushRequestedTo = tail;
+      filling.requestFlush();
     }
-    if (forced || (first && resting) || isHalfFull()) {
+    if (forced || (first && writerWaitsIndefinitely) || isHalfFull()) {
       work.signal();
     }
   }
@@ -313,28 +339,32 @@ final class AppendQueue {
     return filling.used() >= config.queueBytesMax() / 2;
   }
 
-  /** A caller waits for {@code position}: makes its batch due now. */
-  void hurry(long position) {
-    if (position <= hurriedTo) {
+  /**
+   * Requests an immediate flush of everything before {@code position}.
+   */
+  void requestFlush(long position) {
+    if (position <= flushRequestedTo) {
       return;
     }
     lock.lock();
     try {
-      hurriedTo = tail;
-      hurryFilling();
+      flushRequestedTo = tail;
+      flushFilling();
     } finally {
       lock.unlock();
     }
   }
 
-  private void hurryFilling() {
+  private void flushFilling() {
     if (!filling.isEmpty()) {
-      filling.hurry();
+      filling.requestFlush();
       work.signal();
     }
   }
 
-  /** The next batch to write; blocks until there is one; null when closed and all is written. */
+  /**
+   * Blocks until a batch is due. Returns null once the queue has failed, or is closed and drained.
+   */
   @Nullable Batch awaitBatch() {
     lock.lock();
     try {
@@ -345,10 +375,10 @@ final class AppendQueue {
         }
         try {
           long nanos = nanosUntilDue();
-          resting = nanos == Long.MAX_VALUE;
+          writerWaitsIndefinitely = nanos == Long.MAX_VALUE;
           work.awaitNanos(nanos);
         } catch (InterruptedException ignored) {
-          // No other code can interrupt the writer: it ends by close alone.
+          // Only closing the log stops the writer.
         }
       }
     } finally {
@@ -356,7 +386,9 @@ final class AppendQueue {
     }
   }
 
-  /** How long until there is something to do although nothing is appended. */
+  /**
+   * Returns the time until a lazy batch or a seal is due, assuming no further appends.
+   */
   private long nanosUntilDue() {
     if (filling.isEmpty() && !wantsSeal()) {
       return Long.MAX_VALUE;
@@ -387,7 +419,7 @@ final class AppendQueue {
         return null;
       }
       seal();
-    } else if (!filling.isHurried()
+    } else if (!filling.isFlushRequested()
         && state == State.OPEN
         && now - filling.openedNanos() < idleNanos
         && !isHalfFull()) {
@@ -401,7 +433,9 @@ final class AppendQueue {
     return batch;
   }
 
-  /** Gives a written batch back. */
+  /**
+   * Returns a written batch to the queue for reuse.
+   */
   void recycle(Batch batch) {
     lock.lock();
     try {
@@ -435,7 +469,9 @@ final class AppendQueue {
     }
   }
 
-  /** No more appends; what is queued is still due. */
+  /**
+   * Rejects further appends. Queued records are still written.
+   */
   void close() {
     lock.lock();
     try {
@@ -449,7 +485,9 @@ final class AppendQueue {
     }
   }
 
-  /** No more appends; nothing is due any more. */
+  /**
+   * Stops the writer and wakes blocked appenders after a failure. Queued records are not written.
+   */
   void fail() {
     lock.lock();
     try {
@@ -471,7 +509,7 @@ final class AppendQueue {
   }
 
   /**
-   * Checks the gate, because a caller that it released knows of a failure before this queue does.
+   * Throws if the log has failed or is closed. The failure is read from the gate, which reports it to waiters before this queue's state changes.
    */
   private void requireUsable() {
     WalPoisonedException poisoned = gate.failure();

@@ -8,7 +8,9 @@ import java.util.List;
 final class Batch {
   private static final int BYTES_INITIAL = 256 << 10;
 
-  /** From here on the records belong to another segment. */
+  /**
+   * A segment rollover: the records from offset {@code at} onwards belong to {@code segment}.
+   */
   record Roll(int at, Segment segment) {}
 
   private final int bytesMax;
@@ -16,7 +18,7 @@ final class Batch {
   private int used;
   private long start;
   private long openedNanos;
-  private boolean hurried;
+  private boolean flushRequested;
   private final List<Roll> rolls = new ArrayList<>(2);
 
   Batch(int bytesMax) {
@@ -24,16 +26,18 @@ final class Batch {
     this.bytes = ByteBuffer.allocateDirect(Math.min(BYTES_INITIAL, bytesMax));
   }
 
-  /** Empties it, for records from {@code start} on. */
+  /**
+   * Empties the batch, whose first record will have the position {@code start}.
+   */
   void reset(long start) {
     this.start = start;
     used = 0;
-    hurried = false;
+    flushRequested = false;
     rolls.clear();
   }
 
   /**
-   * Makes sure that {@code length} more bytes can be written and taken without asking for memory.
+   * Grows the buffer if necessary, so that {@code length} more bytes fit.
    */
   void ensure(int length) {
     int needed = used + length;
@@ -45,8 +49,10 @@ final class Batch {
     }
   }
 
-  /** The first {@code length} bytes behind what is used are records now. Cannot fail. */
-  void take(int length, long nowNanos) {
+  /**
+   * Adds the next {@code length} bytes of the buffer, which are already encoded, to the batch.
+   */
+  void commit(int length, long nowNanos) {
     if (used == 0) {
       openedNanos = nowNanos;
     }
@@ -57,12 +63,12 @@ final class Batch {
     rolls.add(new Roll(used, segment));
   }
 
-  void hurry() {
-    hurried = true;
+  void requestFlush() {
+    flushRequested = true;
   }
 
-  boolean isHurried() {
-    return hurried;
+  boolean isFlushRequested() {
+    return flushRequested;
   }
 
   boolean isEmpty() {
@@ -73,12 +79,16 @@ final class Batch {
     return used;
   }
 
-  /** The position of the first byte; what lies before it was, or is being, made durable. */
+  /**
+   * Returns the position of the first byte. Earlier batches are durable or being written.
+   */
   long start() {
     return start;
   }
 
-  /** The position behind the last byte. */
+  /**
+   * Returns the position after the last byte.
+   */
   long end() {
     return start + used;
   }
@@ -96,8 +106,7 @@ final class Batch {
   }
 
   /**
-   * The position everything before which is durable when the bytes at the end are written: the
-   * batch before, and the segment before, are fsynced first.
+   * Returns the position up to which the log will be durable by the time the next record of this batch is written. This is known in advance, because the writer fsyncs the previous batch and the previous segment first.
    */
   long provenPosition() {
     return rolls.isEmpty() ? start : rolls.getLast().segment().first();

@@ -5,8 +5,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Completes futures in order and off the writer: what callers chained to them may block, and must
- * not hold up the disk. A virtual thread lives while there is something to complete.
+ * Completes futures in order on a virtual thread, because their dependent actions may block and must not stall the writer. The thread exits when the queue is empty.
  */
 final class Completions {
   private final boolean inline;

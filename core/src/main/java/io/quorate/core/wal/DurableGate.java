@@ -12,51 +12,53 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Blocks callers until their position is durable.
- *
- * <p>Waiters stand on a lock-free stack, which the writer takes as a whole after each fsync. It
- * wakes all that are due itself: measured at 16 and 64 threads, waking in a tree (each one woken
- * wakes two more) got the writer back to the disk sooner but with half the batch, and made every
- * waiter depend on when others were scheduled.
- *
- * <p>No wake-up is lost: a waiter looks at {@code durable} after it stands on the stack, the writer
- * takes the stack after it moved {@code durable}.
+ * 
+ * <p>Waiters are kept on a lock-free stack, which the writer drains after each fsync. The writer wakes every waiter itself. Waking them in a tree, where each wakes two more, frees the writer sooner, but halves the batch size at 16 and 64 threads and makes each waiter depend on the scheduling of others.
+ * 
+ * <p>No wake-up is lost. A waiter pushes itself and then reads {@code durable}; the writer updates {@code durable} and then drains the stack. So either the waiter sees the new position, or the writer sees the waiter.
  */
 final class DurableGate {
 
-  /** One caller: a thread that parks, a future, or a call. */
+  /**
+   * A parked thread, a future or a callback that waits for a position.
+   */
   private static final class Waiter {
     final long position;
     final @Nullable Thread thread;
     final @Nullable CompletableFuture<Void> future;
-    final @Nullable Call call;
+    final @Nullable Callback callback;
 
-    /** The next one on the stack. Set before it is pushed, and not after. */
+    /**
+     * The next waiter on the stack. Not modified while this one is on the stack.
+     */
     @Nullable Waiter below;
 
     Waiter(
         long position,
         @Nullable Thread thread,
         @Nullable CompletableFuture<Void> future,
-        @Nullable Call call) {
+        @Nullable Callback callback) {
       this.position = position;
       this.thread = thread;
       this.future = future;
-      this.call = call;
+      this.callback = callback;
     }
   }
 
-  /** Made once, by the writer or by the caller: the first that sees that it is due. */
-  private static final class Call {
-    private final Consumer<@Nullable WalPoisonedException> told;
-    private final AtomicBoolean made = new AtomicBoolean();
+  /**
+   * A callback that runs once, although the writer and the registering thread may race to invoke it.
+   */
+  private static final class Callback {
+    private final Consumer<@Nullable WalPoisonedException> listener;
+    private final AtomicBoolean invoked = new AtomicBoolean();
 
-    Call(Consumer<@Nullable WalPoisonedException> told) {
-      this.told = told;
+    Callback(Consumer<@Nullable WalPoisonedException> listener) {
+      this.listener = listener;
     }
 
-    void make(@Nullable WalPoisonedException why) {
-      if (made.compareAndSet(false, true)) {
-        told.accept(why);
+    void invoke(@Nullable WalPoisonedException why) {
+      if (invoked.compareAndSet(false, true)) {
+        listener.accept(why);
       }
     }
   }
@@ -73,20 +75,27 @@ final class DurableGate {
     this.completions = completions;
   }
 
-  /** Everything before it is durable. Never goes back. */
+  /**
+   * Returns the position up to which the log is durable. It never decreases.
+   */
   long durable() {
     return durable;
   }
 
-  /** Why no more will become durable, or null. */
+  /**
+   * Returns the failure that stopped the writer, or null.
+   */
   @Nullable WalPoisonedException failure() {
     Throwable cause = failure;
     return cause == null ? null : new WalPoisonedException(directory, durable, cause);
   }
 
-  /** Whether a caller need not wait (any more); throws if it would wait for ever. */
+  /**
+   * Returns whether {@code position} is durable, and throws if it never will be.
+   */
   boolean isOpenFor(long position) {
-    WalPoisonedException poisoned = failure(); // First: nothing becomes durable after it.
+    // Read first, because the durable position is final once a failure is visible.
+    WalPoisonedException poisoned = failure();
     if (durable >= position) {
       return true;
     }
@@ -96,7 +105,9 @@ final class DurableGate {
     return false;
   }
 
-  /** Blocks until {@code position} is durable; an interrupt is kept for later. */
+  /**
+   * Blocks until {@code position} is durable. Preserves the interrupt status.
+   */
   void await(long position) {
     if (isOpenFor(position)) {
       return;
@@ -115,7 +126,9 @@ final class DurableGate {
     }
   }
 
-  /** A future of the same; what becomes of it has no effect on the log. */
+  /**
+   * Returns a future that completes when {@code position} is durable. Cancelling it does not affect the log.
+   */
   CompletableFuture<Void> whenDurable(long position) {
     CompletableFuture<Void> future = new CompletableFuture<>();
     if (!completeIfOpen(future, position)) {
@@ -125,16 +138,18 @@ final class DurableGate {
     return future;
   }
 
-  /** A call of the same; made by the writer, or by the caller if there is nothing to wait for. */
-  void whenDurable(long position, Consumer<@Nullable WalPoisonedException> told) {
-    Call call = new Call(told);
-    if (!makeIfOpen(call, position)) {
-      push(new Waiter(position, null, null, call));
-      makeIfOpen(call, position);
+  /**
+   * Invokes a callback on the writer thread, or on the calling thread if the result is already known.
+   */
+  void whenDurable(long position, Consumer<@Nullable WalPoisonedException> listener) {
+    Callback callback = new Callback(listener);
+    if (!invokeIfOpen(callback, position)) {
+      push(new Waiter(position, null, null, callback));
+      invokeIfOpen(callback, position);
     }
   }
 
-  private boolean makeIfOpen(Call call, long position) {
+  private boolean invokeIfOpen(Callback callback, long position) {
     WalPoisonedException why = null;
     try {
       if (!isOpenFor(position)) {
@@ -143,7 +158,7 @@ final class DurableGate {
     } catch (WalPoisonedException poisoned) {
       why = poisoned;
     }
-    call.make(why);
+    callback.invoke(why);
     return true;
   }
 
@@ -169,7 +184,9 @@ final class DurableGate {
     releaseUpTo(position);
   }
 
-  /** Nothing more becomes durable: releases all waiters. Only the writer calls this. */
+  /**
+   * Records a fatal failure and releases all waiters. Only the writer calls this.
+   */
   void fail(Throwable cause) {
     failure = cause;
     releaseUpTo(Long.MAX_VALUE);
@@ -184,8 +201,8 @@ final class DurableGate {
         push(waiter);
       } else if (waiter.thread != null) {
         LockSupport.unpark(waiter.thread);
-      } else if (waiter.call != null) {
-        makeIfOpen(waiter.call, waiter.position);
+      } else if (waiter.callback != null) {
+        invokeIfOpen(waiter.callback, waiter.position);
       } else {
         futures.add(waiter);
       }

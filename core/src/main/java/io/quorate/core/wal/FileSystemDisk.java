@@ -33,13 +33,11 @@ public final class FileSystemDisk implements Disk {
   private static final int OWNER_BYTES_MAX = 1024;
 
   /**
-   * Begins the names of system properties: one for each lock file that this process holds, with its
-   * owner's text. Unlike a static field, they are the same for all class loaders. POSIX ties a lock
-   * to the process and drops it when the process closes <em>any</em> channel of the file, so a
-   * second opener must be turned away before it opens the file: only the process as a whole can
-   * know.
+   * The prefix of the system properties that record which lock files this process holds.
+   * 
+   * <p>POSIX ties a file lock to the process, and releases it when the process closes <em>any</em> descriptor of that file. A second attempt to open the log must therefore be rejected before it opens the lock file, or it would release the first owner's lock. System properties are used because, unlike a static field, they are shared by all class loaders.
    */
-  private static final String OWNED_HERE = "quorate.lock:";
+  private static final String LOCK_PROPERTY_PREFIX = "quorate.lock:";
 
   private final Path directory;
 
@@ -166,30 +164,29 @@ public final class FileSystemDisk implements Disk {
   }
 
   /**
-   * Leaves the owner's name, if there is room for it: a full disk is when a log most needs to be
-   * opened. Without room the name of an earlier owner is removed, so that no message names the
-   * wrong one.
+   * Writes the owner's description to the lock file. A full disk must not prevent the log from opening, so if the write fails the file is emptied instead, and no error message names a previous owner.
    */
   static void name(FileChannel channel, String owner) throws IOException {
     byte[] bytes = (owner.replace('\n', ' ') + '\n').getBytes(UTF_8);
     try {
       ByteBuffer text = ByteBuffer.wrap(bytes);
       while (text.hasRemaining()) {
-        channel.write(text, text.position()); // Over the name before: that takes no more room.
+        // Overwriting in place usually needs no new disk block.
+        channel.write(text, text.position());
       }
       channel.truncate(bytes.length);
-    } catch (IOException noRoom) {
+    } catch (IOException diskFull) {
       try {
         channel.truncate(0);
       } catch (IOException e) {
-        e.addSuppressed(noRoom);
+        e.addSuppressed(diskFull);
         throw e;
       }
     }
   }
 
   private static String claim(Path file, String owner) throws DiskOwnedException {
-    String claim = OWNED_HERE + file;
+    String claim = LOCK_PROPERTY_PREFIX + file;
     Object mine = System.getProperties().putIfAbsent(claim, owner);
     if (mine != null) {
       throw new DiskOwnedException(mine.toString());
@@ -206,7 +203,7 @@ public final class FileSystemDisk implements Disk {
         throw new DiskOwnedException(ownerIn(channel));
       }
     } catch (NoSuchFileException never) {
-      return; // No owner has been here.
+      return; // The directory has never been locked.
     } finally {
       System.clearProperty(claim);
     }
@@ -215,7 +212,8 @@ public final class FileSystemDisk implements Disk {
   static String ownerIn(FileChannel channel) throws IOException {
     ByteBuffer text = ByteBuffer.allocate(OWNER_BYTES_MAX);
     channel.read(text, 0);
-    // Behind its line may stand, for a moment, what is left of a longer name before it.
+    // Until the owner truncates the file, the rest of a longer, earlier description may follow the
+    // first line.
     String owner = UTF_8.decode(text.flip()).toString().lines().findFirst().orElse("").strip();
     return owner.isEmpty() ? "an unidentified process" : owner;
   }

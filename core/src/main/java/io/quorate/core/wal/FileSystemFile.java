@@ -11,9 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /**
- * A file by {@link FileChannel}. An interrupt closes such a channel under its reader; reading is
- * harmless to repeat, so it opens the file anew, goes on and keeps the flag. Writes and fsyncs are
- * never repeated: the log does them on threads of its own, which are never interrupted.
+ * A {@link DiskFile} backed by a {@link FileChannel}, which the JDK closes if a thread is interrupted during I/O. A read is safe to repeat, so it reopens the file, continues and preserves the interrupt status. Writes and fsyncs are never repeated; the log runs them on its own threads, which are not interrupted.
  */
 final class FileSystemFile implements DiskFile {
   private final Path path;

@@ -5,23 +5,19 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of a record on disk; the table is in the module's README, "File format".
- *
- * <p>Invariants of a header that verifies: {@code start} is where it lies, {@code end > start},
- * both multiples of {@link #ALIGN}, {@code 0 <= sinceDurable <= start}.
- *
+ * The header of a record on disk. Its layout is in {@code docs/reference/write-ahead-log.md}.
+ * 
+ * <p>In a valid header, {@code start} equals the header's own position, {@code end > start}, both are multiples of {@link #ALIGN}, and {@code 0 <= sinceDurable <= start}.
  * @param start the record's position
- * @param payloadBytes how long its payload is
- * @param word0 the caller's
- * @param word1 the caller's
- * @param payloadCrc CRC32C of the payload
- * @param sinceDurable how far before {@code start} the log was durable when this was written: each
- *     record proves that everything before its batch was durable
- * @param stream the caller's
- * @param type the caller's
- * @param flags see the constants
- * @param zeroSectors how many 512-byte sectors of the file lie inside the payload and are zero in
- *     the payload itself: if more of them are zero, the disk has not written them
+ * @param payloadBytes the length of the payload
+ * @param word0 the first application-defined header word
+ * @param word1 the second application-defined header word
+ * @param payloadCrc the CRC32C of the payload
+ * @param sinceDurable the distance from the durable position to {@code start} when the record was written; each record thus proves that everything before its batch was durable
+ * @param stream the application-defined stream
+ * @param type the application-defined type
+ * @param flags a combination of {@link #FORCED}, {@link #CONTINUES}, {@link #CONTINUED} and {@link #SEAL}
+ * @param zeroSectors the number of whole 512-byte sectors within the payload that contain only zeros; finding more on disk indicates a torn write
  */
 record Frame(
     long start,
@@ -39,7 +35,9 @@ record Frame(
   static final int ALIGN = 8;
   static final int SECTOR_BYTES = 512;
 
-  /** The last byte of each header and of each payload's padding: proof that the end was written. */
+  /**
+   * The non-zero last byte of every header and padded payload, which shows that the end was written.
+   */
   static final int MARK = 0xA7;
 
   static final int FORCED = 1;
@@ -50,12 +48,16 @@ record Frame(
   /** The previous record belongs to the same append. */
   static final int CONTINUED = 4;
 
-  /** Not a record: only proves that all before it was durable. */
+  /**
+   * An empty frame whose only purpose is to prove that the preceding batches were durable.
+   */
   static final int SEAL = 8;
 
   private static final int CRC_START = 4;
 
-  /** How long a record with such a payload is on disk. */
+  /**
+   * Returns the size on disk of a record with a payload of this length.
+   */
   static int bytes(int payloadBytes) {
     int padded = payloadBytes == 0 ? 0 : payloadBytes + ALIGN & -ALIGN;
     return HEADER_BYTES + padded;
@@ -65,7 +67,9 @@ record Frame(
     return start + bytes(payloadBytes);
   }
 
-  /** Everything before it was durable when this was written. */
+  /**
+   * Returns the position up to which the log was durable when this frame was written.
+   */
   long provenPosition() {
     return start - sinceDurable;
   }
@@ -85,10 +89,9 @@ record Frame(
   }
 
   /**
-   * Reads the header at {@code at}.
-   *
-   * @param start the position that {@code at} stands for
-   * @return null when the bytes are no header of that position and salt
+   * Reads the header at offset {@code at}.
+   * @param start the log position that corresponds to {@code at}
+   * @return null if the bytes are not a valid header for that position and salt
    */
   static @Nullable Frame decode(ByteBuffer source, int at, long start, long salt, CRC32C crc) {
     if (source.getLong(at + 8) != start || source.getInt(at) != headerCrc(source, at, salt, crc)) {
@@ -128,7 +131,9 @@ record Frame(
     return (int) crc.getValue();
   }
 
-  /** Ends a payload of {@code payloadBytes} bytes that starts at {@code at}. */
+  /**
+   * Writes the padding and end marker for a payload that starts at offset {@code at}.
+   */
   static void pad(ByteBuffer target, int at, int payloadBytes) {
     int end = at - HEADER_BYTES + bytes(payloadBytes);
     for (int i = at + payloadBytes; i < end - 1; i++) {
@@ -140,9 +145,8 @@ record Frame(
   }
 
   /**
-   * How many whole sectors of the file lie inside {@code bytes} and hold only zeros.
-   *
-   * @param offset where in the file {@code bytes} starts
+   * Counts the whole file sectors within a range of {@code bytes} that contain only zeros.
+   * @param offset the file offset that corresponds to {@code at}
    */
   static int zeroSectors(ByteBuffer bytes, int at, int length, long offset) {
     int count = 0;

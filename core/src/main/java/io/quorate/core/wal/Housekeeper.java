@@ -10,9 +10,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Does, one at a time, the disk work that no append waits for. On a thread of its own, so that an
- * interrupt of a caller cannot close a file in the middle of a write; the thread ends when there is
- * nothing to do. Inline, on the caller's thread.
+ * Runs recovery, preallocation and deletion, one task at a time. It uses a dedicated thread, which exits when idle, so that interrupting a caller cannot close a file in the middle of a write. An inline log runs the tasks on the caller's thread.
  */
 final class Housekeeper implements AutoCloseable {
   private static final long KEEP_ALIVE_SECONDS = 1;
@@ -40,7 +38,9 @@ final class Housekeeper implements AutoCloseable {
     executor.execute(task);
   }
 
-  /** Runs a task and waits for it; an interrupt is kept for later. Throws what the task throws. */
+  /**
+   * Runs a task, waits for it and rethrows its exception. Preserves the interrupt status.
+   */
   <T> T call(Callable<T> task) throws Exception {
     FutureTask<T> future = new FutureTask<>(task);
     executor.execute(future);
@@ -72,7 +72,9 @@ final class Housekeeper implements AutoCloseable {
     }
   }
 
-  /** Waits until a thread has ended; an interrupt is kept for later. */
+  /**
+   * Waits until a thread has terminated. Preserves the interrupt status.
+   */
   static void join(Thread thread) {
     boolean interrupted = false;
     while (thread.isAlive()) {
@@ -87,7 +89,9 @@ final class Housekeeper implements AutoCloseable {
     }
   }
 
-  /** Finishes what was asked for. */
+  /**
+   * Waits for all submitted tasks to finish.
+   */
   @Override
   public void close() {
     if (!(executor instanceof ThreadPoolExecutor pool)) {

@@ -4,12 +4,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Brings the disk to the state that a scan found readable.
- *
- * <p>A torn end is zeroed, so that no stale record can be met again behind new ones. What is not
- * proven durable is written once more and fsynced: after a failed fsync the kernel may hold pages
- * that it marked clean, and another fsync alone would not write them. A crash in the middle leaves
- * a torn end again, or less of it.
+ * Makes the files match the result of a {@link LogScan} before the log accepts appends.
+ * 
+ * <p>A torn tail is zeroed. Otherwise an intact record from the discarded batch could reappear after newer records in a later recovery.
+ * 
+ * <p>Records that are readable but not proven durable are rewritten and fsynced. After a failed fsync, the kernel may keep unwritten pages in its cache and mark them clean. Another fsync alone would not write them, and a power failure would lose records that had already been replayed.
+ * 
+ * <p>A crash during the repair leaves at most a torn tail, which the next recovery repairs.
  */
 final class LogRepair {
   private static final int PIECE_BYTES = 256 << 10;

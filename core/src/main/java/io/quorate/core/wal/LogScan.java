@@ -8,27 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a whole log and judges it; changes nothing.
- *
- * <p>The judgement. Let {@code proven} be the largest position that any readable header (or the
- * start of a later segment) says was durable when it was written. For each unit that cannot be
- * read, front to back:
- *
- * <ul>
- *   <li>it starts before {@code proven}: <em>corrupt</em> ({@code ROTTEN}), it had been durable;
- *   <li>else a crash explains it ({@link SegmentReader#isTorn}): <em>torn</em>. The fsync of its
- *       batch never completed, so nothing from here on was acknowledged: the log ends here;
- *   <li>else <em>suspect</em>: the last batch is complete but damaged, and may have been
- *       acknowledged.
- * </ul>
- *
- * @param segments the segments, in order; one whose header cannot be read lies wholly in a lost
- *     range, so that its salt is never used
- * @param recovery the verdict
- * @param dirtyEnd behind the last byte that is not zero: from the log's end up to here a torn batch
- *     must be zeroed
- * @param sealed whether the last thing is a seal
- * @param appendable whether the last segment can be written on: its header can be read
+ * Reads a whole log and classifies any damage, without modifying it.
+ * 
+ * <p>Recovery may discard data only if it was never acknowledged, so it has to distinguish a torn write from corruption. Let {@code proven} be the highest position that a readable header, or the start of a later segment, shows to have been durable. Each unreadable append is classified in log order: <ul> <li>If it starts before {@code proven}, it had been durable and is <em>corrupt</em> ({@code ROTTEN}). <li>Otherwise, if a crash explains the damage ({@link SegmentReader#isTorn}), it is <em>torn</em>. The fsync of its batch never completed, so nothing from here on was acknowledged, and the log ends here. <li>Otherwise it is <em>suspect</em>: the last batch is complete but damaged, and may have been acknowledged. </ul>
+ * @param segments the segments in order; one with an unreadable header lies entirely in a lost range, so its salt is never used
+ * @param recovery the result of the classification
+ * @param dirtyEnd the position after the last non-zero byte, up to which a torn batch must be zeroed
+ * @param sealed whether the log ends with a seal
+ * @param appendable whether the last segment has a readable header and can take more records
  */
 record LogScan(
     List<Segment> segments, Recovery recovery, long dirtyEnd, boolean sealed, boolean appendable) {
@@ -44,7 +31,7 @@ record LogScan(
    */
   static @Nullable LogScan read(Disk disk) throws IOException {
     List<String> names = disk.list().stream().filter(Segment::isName).sorted().toList();
-    return names.isEmpty() ? null : new Reading(disk).read(names);
+    return names.isEmpty() ? null : new Scanner(disk).read(names);
   }
 
   static LostRange.Name nameOf(Frame frame) {
@@ -52,8 +39,10 @@ record LogScan(
         frame.start(), frame.end(), frame.type(), frame.stream(), frame.word0(), frame.word1());
   }
 
-  /** The state of one reading. */
-  private static final class Reading {
+  /**
+   * The mutable state of one scan.
+   */
+  private static final class Scanner {
     private final Disk disk;
     private final List<Segment> segments = new ArrayList<>();
     private final List<Damage> damages = new ArrayList<>();
@@ -61,10 +50,12 @@ record LogScan(
     private long records;
     private boolean sealed;
 
-    /** Behind the last unit, readable or not. */
+    /**
+     * The end position of the last unit, readable or not.
+     */
     private long end;
 
-    Reading(Disk disk) {
+    Scanner(Disk disk) {
       this.disk = disk;
     }
 
@@ -93,11 +84,11 @@ record LogScan(
           segments.add(new Segment(name, end, bytes, 0));
         }
         if (end < limit && (!last || segment == null)) {
-          lose(limit);
+          recordGap(limit);
         }
         appendable = segment != null;
       }
-      return judged(first, appendable);
+      return classify(first, appendable);
     }
 
     private @Nullable Segment header(String name) throws IOException {
@@ -138,8 +129,10 @@ record LogScan(
       }
     }
 
-    /** A stretch without bytes, or without the salt to read them. */
-    private void lose(long limit) {
+    /**
+     * Records the range up to {@code limit} as lost, because its data or its segment header is missing.
+     */
+    private void recordGap(long limit) {
       SegmentWalk.Unit gap = new SegmentWalk.Unit(end, limit, false, false, List.of());
       proven = Math.max(proven, limit);
       damages.add(new Damage(gap, records, sealed));
@@ -147,15 +140,15 @@ record LogScan(
       end = limit;
     }
 
-    private LogScan judged(long first, boolean appendable) {
+    private LogScan classify(long first, boolean appendable) {
       List<LostRange> lost = new ArrayList<>();
       for (Damage damage : damages) {
         SegmentWalk.Unit unit = damage.unit();
-        boolean rotten = unit.start() < proven;
-        if (!rotten && unit.torn()) {
+        boolean corrupt = unit.start() < proven;
+        if (!corrupt && unit.torn()) {
           return scan(first, unit.start(), damage.recordsBefore(), lost, damage.afterSeal(), true);
         }
-        lost.add(lost(unit, rotten ? Cause.ROTTEN : Cause.SUSPECT));
+        lost.add(lost(unit, corrupt ? Cause.ROTTEN : Cause.SUSPECT));
       }
       return scan(first, end, records, lost, sealed, appendable);
     }

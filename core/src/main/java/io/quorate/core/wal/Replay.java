@@ -18,7 +18,9 @@ final class Replay {
     this.limit = limit;
   }
 
-  /** Returns the position behind the last record delivered, or the limit. */
+  /**
+   * Returns the end position of the record at which the visitor stopped, or otherwise the limit.
+   */
   long run(List<Segment> segments, long from, WalVisitor visitor) throws IOException {
     long at = segments.getFirst().first();
     for (int i = 0; i < segments.size() && !stopped; i++) {
@@ -34,7 +36,7 @@ final class Replay {
 
   private long read(SegmentReader reader, long first, long end, long from, WalVisitor visitor)
       throws IOException {
-    // A header that verifies at its own position is proof enough of a boundary.
+    // A header contains its own position, so a valid one shows that a record starts here.
     long at = from > first && reader.frameAt(from) != null ? from : first;
     while (at < end && !stopped) {
       LostRange gap = lostAt(at);
@@ -44,12 +46,12 @@ final class Replay {
       }
       Frame frame = reader.frameAt(at);
       if (frame == null) {
-        throw rotten(reader, at, end, List.of());
+        throw corruption(reader, at, end, List.of());
       }
       if (frame.start() >= from && !frame.has(Frame.SEAL)) {
         byte[] payload = reader.payload(frame);
         if (payload == null) {
-          throw rotten(reader, at, end, List.of(LogScan.nameOf(frame)));
+          throw corruption(reader, at, end, List.of(LogScan.nameOf(frame)));
         }
         stopped = !visitor.visit(recordOf(frame, payload));
       }
@@ -67,7 +69,7 @@ final class Replay {
     return null;
   }
 
-  private WalCorruptException rotten(
+  private WalCorruptException corruption(
       SegmentReader reader, long at, long end, List<LostRange.Name> named) throws IOException {
     long next = named.isEmpty() ? reader.nextFrame(at + Frame.ALIGN, end) : named.getLast().end();
     return new WalCorruptException(

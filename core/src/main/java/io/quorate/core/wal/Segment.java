@@ -4,12 +4,10 @@ import java.util.Locale;
 
 /**
  * One file of the log.
- *
- * @param name its file name, which repeats {@code first}
- * @param first the position of its first record: it lies right behind the header block. The segment
- *     before ends there, and was durable in full before this one got its name
+ * @param name the file name, which encodes {@code first}
+ * @param first the position of the first record, which directly follows the header block. The previous segment ends there, and was fully durable before this file received its name
  * @param bytes the size of the file
- * @param salt where the checksums of its record headers start
+ * @param salt the seed of the record header checksums
  */
 record Segment(String name, long first, int bytes, long salt) {
   private static final String SUFFIX = ".wal";
@@ -30,17 +28,23 @@ record Segment(String name, long first, int bytes, long salt) {
         && file.equals(file.toLowerCase(Locale.ROOT));
   }
 
-  /** The first position a file name promises. */
+  /**
+   * Parses the first position from a segment's file name.
+   */
   static long firstIn(String name) {
     return Long.parseLong(name, 0, NAME_DIGITS, 16);
   }
 
-  /** Where in the file a position lies. */
+  /**
+   * Converts a log position to a file offset.
+   */
   long offsetOf(long position) {
     return SegmentHeader.BYTES + position - first;
   }
 
-  /** The position behind the last byte of the file. */
+  /**
+   * Returns the position after the last byte of the file.
+   */
   long limit() {
     return first + bytes - SegmentHeader.BYTES;
   }

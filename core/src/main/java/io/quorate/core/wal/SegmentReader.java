@@ -6,8 +6,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one segment by position, through a window. Where the file is shorter than its header says,
- * zeros are read.
+ * Reads one segment by log position, through a buffer called the window. Reads beyond the end of a truncated file return zeros.
  */
 final class SegmentReader implements AutoCloseable {
   private static final int WINDOW_BYTES = 256 << 10;
@@ -26,7 +25,9 @@ final class SegmentReader implements AutoCloseable {
     this.window = ByteBuffer.allocate(Math.min(WINDOW_BYTES, segment.bytes()));
   }
 
-  /** The header at a position, or null when there is none that verifies and fits the segment. */
+  /**
+   * Returns the header at a position, or null if it is invalid or its record exceeds the segment.
+   */
   @Nullable Frame frameAt(long position) throws IOException {
     if (position + Frame.HEADER_BYTES > segment.limit()) {
       return null;
@@ -48,9 +49,7 @@ final class SegmentReader implements AutoCloseable {
   }
 
   /**
-   * A copy of a payload.
-   *
-   * @return null when it does not verify
+   * Returns a copy of the payload, or null if its checksum does not match.
    */
   byte @Nullable [] payload(Frame frame) throws IOException {
     byte[] payload = new byte[frame.payloadBytes()];
@@ -66,10 +65,9 @@ final class SegmentReader implements AutoCloseable {
   }
 
   /**
-   * Whether what is missing of a record whose header verifies is what a crash leaves out: whole
-   * sectors, or all from some byte on. A crash leaves zeros there, and these can be told from the
-   * payload's own: the header counts the payload's own zero sectors, and the last byte of the
-   * record is not zero.
+   * Returns whether a torn write explains the damage to a record with a valid header.
+   * 
+   * <p>Segments are zero-filled in advance, so an interrupted write leaves zeros, either in whole sectors or from some byte to the end. Both cases are distinguishable from zeros in the payload: the header counts the payload's own zero sectors, and the last byte of a record is never zero. Any other damage is not treated as torn, because that could discard an acknowledged record.
    */
   boolean isTorn(Frame frame) throws IOException {
     return isEndMissing(frame.end() - 1) || zeroSectors(frame) > frame.zeroSectors();
@@ -86,7 +84,9 @@ final class SegmentReader implements AutoCloseable {
     return count;
   }
 
-  /** The same for a record whose header does not verify: its first or its second sector. */
+  /**
+   * Returns whether a torn write explains an invalid header, which may span two sectors.
+   */
   boolean isHeaderTorn(long position) throws IOException {
     return isZero(position, sectorEnd(position)) || isEndMissing(position + Frame.HEADER_BYTES - 1);
   }
@@ -112,7 +112,9 @@ final class SegmentReader implements AutoCloseable {
     return true;
   }
 
-  /** The first position at or behind {@code from} where a header verifies, or {@code limit}. */
+  /**
+   * Returns the position of the first valid header at or after {@code from}, or {@code limit}.
+   */
   long nextFrame(long from, long limit) throws IOException {
     for (long at = from; at + Frame.HEADER_BYTES <= limit; at += Frame.ALIGN) {
       if (frameAt(at) != null) {
@@ -122,7 +124,9 @@ final class SegmentReader implements AutoCloseable {
     return limit;
   }
 
-  /** The aligned position behind the last byte that is not zero, or {@code from}. */
+  /**
+   * Returns the aligned position after the last non-zero byte, or {@code from} if there is none.
+   */
   long writtenEnd(long from, long limit) throws IOException {
     long end = from;
     for (long at = from; at < limit; at += Frame.ALIGN) {
@@ -133,7 +137,9 @@ final class SegmentReader implements AutoCloseable {
     return end;
   }
 
-  /** What the file holds between two positions, in pieces no larger than the window. */
+  /**
+   * Returns the bytes between two positions, truncated to the size of the window.
+   */
   ByteBuffer bytes(long from, long to) throws IOException {
     int length = (int) Math.min(to - from, window.capacity());
     return window.slice(load(from, length), length);

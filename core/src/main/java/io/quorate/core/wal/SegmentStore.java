@@ -11,25 +11,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a log: the segments, the one being filled, and the spare that comes next.
- *
- * <p>A segment is created in steps, each durable before the next: {@code spare.tmp} filled with
- * zeros and fsynced; renamed to {@code spare}; when it is needed, the header written and fsynced;
- * renamed to its {@code .wal} name; the directory synced. So a {@code .wal} file always has a
- * header and always has its room on the disk, and a crash in between leaves only names that {@code
- * open} clears away.
- *
- * <p>The writer activates and writes; the housekeeper prepares spares and deletes. They share only
- * the list of segments: one adds at its end, the other takes from its front.
+ * Manages the files of a log: its segments and the spare, which is the preallocated next segment.
+ * 
+ * <p>A segment is created in steps. The file {@code spare.tmp} is zero-filled, fsynced and renamed to {@code spare}. At rollover, the header is written and fsynced, the file is renamed to its {@code .wal} name, and the directory is fsynced. A {@code .wal} file therefore always has a header and allocated disk space, and a crash leaves only spare files, which {@code open} reuses or deletes.
+ * 
+ * <p>The writer thread activates and writes segments; the housekeeper thread prepares spares and deletes segments. They share only the segment list, to which the writer appends and from whose front the housekeeper removes.
  */
 final class SegmentStore implements AutoCloseable {
   static final String SPARE = "spare";
   static final String SPARE_UNFINISHED = "spare.tmp";
 
   /**
-   * A spare is written and fsynced in pieces of this size. Records that callers wait for wait for
-   * the fsync of a piece too: measured beside a log that fsyncs all the time, pieces of 1 MiB held
-   * it up for half of the time that a spare takes, these for a tenth. Smaller ones take longer.
+   * The size of the chunks in which a spare is written and fsynced. Appends queue behind each chunk's fsync: a busy log stalls for about half of the preallocation time with 1 MiB chunks, and for a tenth with this size. Smaller chunks make preallocation slower.
    */
   private static final int PIECE_BYTES = 256 << 10;
 
@@ -37,7 +30,9 @@ final class SegmentStore implements AutoCloseable {
   private final WalConfig config;
   private final AtomicReference<List<Segment>> segments = new AtomicReference<>(List.of());
 
-  /** The segment being filled, and its file; the writer's alone. */
+  /**
+   * The segment being filled, and its file. Used only by the writer.
+   */
   private @Nullable Segment current;
 
   private @Nullable DiskFile active;
@@ -51,7 +46,9 @@ final class SegmentStore implements AutoCloseable {
     return segments.get();
   }
 
-  /** Takes over what a scan found, with the last one to be written on. */
+  /**
+   * Adopts the segments that a scan found, and opens the last one for writing if it is appendable.
+   */
   void adopt(List<Segment> found, boolean appendable) throws IOException {
     segments.set(List.copyOf(found));
     if (appendable) {
@@ -60,7 +57,9 @@ final class SegmentStore implements AutoCloseable {
     }
   }
 
-  /** Whether a spare of the right size was left; clears away what else a crash may have left. */
+  /**
+   * Returns whether a spare of the right size exists, and deletes any unusable one.
+   */
   boolean adoptSpare() throws IOException {
     List<String> names = disk.list();
     if (names.contains(SPARE_UNFINISHED)) {
@@ -71,7 +70,7 @@ final class SegmentStore implements AutoCloseable {
     }
     try (DiskFile file = disk.openForReading(SPARE)) {
       if (file.size() == config.segmentBytes()) {
-        return true; // A header it may have got already will be written over.
+        return true; // If it already has a header, activation overwrites it.
       }
     }
     disk.delete(SPARE);
@@ -79,15 +78,14 @@ final class SegmentStore implements AutoCloseable {
   }
 
   /**
-   * Makes a spare.
-   *
-   * @param abandoned asked between pieces; true gives up
-   * @return whether there is one now; false when abandoned
-   * @throws WalFullException when that would leave less than the low-water mark
+   * Preallocates a spare.
+   * @param abandoned polled between chunks; true cancels the preallocation
+   * @return false if it was cancelled
+   * @throws WalFullException if less than {@link WalConfig#freeBytesMin} would remain free
    */
   boolean prepareSpare(BooleanSupplier abandoned) throws IOException {
     if (disk.list().contains(SPARE_UNFINISHED)) {
-      disk.delete(SPARE_UNFINISHED); // An attempt before failed, and could not even remove it.
+      disk.delete(SPARE_UNFINISHED); // Left by a failed attempt that could not clean up.
     }
     long usable = disk.usableBytes();
     if (usable - config.segmentBytes() < config.freeBytesMin()) {
@@ -166,10 +164,8 @@ final class SegmentStore implements AutoCloseable {
   }
 
   /**
-   * Deletes the segments that end at or before {@code position}, oldest first, each durably before
-   * the next: what a crash leaves is always without gaps.
-   *
-   * @return whether any was deleted
+   * Deletes the segments that end at or before {@code position}, oldest first. Each deletion is made durable before the next, because a crash could otherwise leave a gap between segments, which recovery would report as corruption.
+   * @return whether any segment was deleted
    */
   boolean deleteBefore(long position) throws IOException {
     boolean any = false;

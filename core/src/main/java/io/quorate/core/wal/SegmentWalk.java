@@ -6,19 +6,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a segment front to back as units: what was appended together, or what cannot be read. Units
- * adjoin; the walk ends at the limit or where only zeros follow.
+ * Iterates over a segment in contiguous units, each of which is an atomic append or an unreadable range. The iteration ends at the limit or, in the last segment, where only zeros follow.
  */
 final class SegmentWalk {
 
   /**
-   * Records that were appended together: all are valid, or none is.
-   *
-   * @param start where it starts
-   * @param end where the next may start
-   * @param intact whether every record verifies and none is missing
-   * @param torn for one that is not intact: whether a crash explains the first thing wrong with it
-   * @param frames the headers that verify
+   * Records that were appended atomically, and are valid only together.
+   * @param start the start position
+   * @param end the position at which the next unit may start
+   * @param intact whether all records are present and valid
+   * @param torn whether a torn write explains the first defect of a unit that is not intact
+   * @param frames the valid headers
    */
   record Unit(long start, long end, boolean intact, boolean torn, List<Frame> frames) {
 
@@ -26,7 +24,9 @@ final class SegmentWalk {
       return intact && frames.getFirst().has(Frame.SEAL);
     }
 
-    /** How many records of the caller's it holds. */
+    /**
+     * Returns the number of records, excluding seals.
+     */
     int records() {
       return (int) frames.stream().filter(frame -> !frame.has(Frame.SEAL)).count();
     }
@@ -35,7 +35,9 @@ final class SegmentWalk {
   private final SegmentReader reader;
   private final long limit;
 
-  /** Whether zeros up to the limit are the end of the log, and not a loss. */
+  /**
+   * Whether trailing zeros mark the end of the log. In all but the last segment they mean data loss.
+   */
   private final boolean endsInZeros;
 
   private long at;
@@ -46,7 +48,8 @@ final class SegmentWalk {
   private boolean torn;
 
   /**
-   * @param limit where the next segment starts, or this one's limit where it is the last
+   * Creates an iterator that starts at {@code from}.
+   * @param limit the start of the next segment, or the end of the file for the last segment
    */
   SegmentWalk(SegmentReader reader, long from, long limit, boolean last) {
     this.reader = reader;
@@ -112,7 +115,9 @@ final class SegmentWalk {
     at = next == limit && endsInZeros ? reader.writtenEnd(at, limit) : next;
   }
 
-  /** Only the first thing wrong decides: what follows it in a torn batch was never acknowledged. */
+  /**
+   * Marks the unit as damaged. The first defect classifies it, because nothing after a torn write was acknowledged.
+   */
   private void damaged(boolean byCrash) {
     if (intact) {
       intact = false;

@@ -42,7 +42,9 @@ public final class WalContents {
     }
   }
 
-  /** The same for the owner. */
+  /**
+   * Like {@link #read}, for a caller that holds the directory's lock.
+   */
   static WalContents scan(Disk disk) throws IOException {
     return new WalContents(disk, LogScan.read(disk));
   }
@@ -54,7 +56,9 @@ public final class WalContents {
         why);
   }
 
-  /** Null where there is no log. */
+  /**
+   * Returns the scan, or null if the directory contains no log.
+   */
   @Nullable LogScan scan() {
     return scan;
   }

@@ -7,8 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that open a log for writing, in this order; each may fail. The check that the caller
- * passed ({@code judge}) runs before any file of the log is changed.
+ * Opens a log for writing: locks the directory, scans the log, runs the caller's validation, and then repairs or creates the last segment. No segment is modified before the validation has passed.
  */
 final class WalOpener {
   final Disk disk;
@@ -19,7 +18,7 @@ final class WalOpener {
 
   boolean sealed;
   boolean hasSpare;
-  private final Consumer<WalContents> judge;
+  private final Consumer<WalContents> validator;
   private @Nullable Recovery recovery;
   private @Nullable AutoCloseable ownership;
   private boolean refused;
@@ -29,12 +28,12 @@ final class WalOpener {
       WalConfig config,
       WalRuntime runtime,
       Housekeeper housekeeper,
-      Consumer<WalContents> judge) {
+      Consumer<WalContents> validator) {
     this.disk = disk;
     this.config = config;
     this.runtime = runtime;
     this.housekeeper = housekeeper;
-    this.judge = judge;
+    this.validator = validator;
     this.store = new SegmentStore(disk, config);
   }
 
@@ -58,26 +57,28 @@ final class WalOpener {
     if (!recovery.lost().isEmpty() && config.onRot() == WalConfig.OnRot.REFUSE) {
       throw new WalCorruptException(disk.describe(), recovery.lost());
     }
-    submit(contents);
+    validate(contents);
     LogScan scan = contents.scan();
     if (scan == null) {
       startNew();
     } else {
-      goOn(scan);
+      resume(scan);
     }
     return this;
   }
 
-  private void submit(WalContents contents) {
+  private void validate(WalContents contents) {
     try {
-      judge.accept(contents);
+      validator.accept(contents);
     } catch (RuntimeException | Error e) {
       refused = true;
       throw e;
     }
   }
 
-  /** Whether the caller's check threw: that exception is passed on as it is. */
+  /**
+   * Returns whether the caller's validation threw, in which case its exception is rethrown unwrapped.
+   */
   boolean isRefused() {
     return refused;
   }
@@ -88,7 +89,7 @@ final class WalOpener {
     begin(0);
   }
 
-  private void goOn(LogScan scan) throws IOException {
+  private void resume(LogScan scan) throws IOException {
     hasSpare = store.adoptSpare();
     disk.syncDirectory();
     store.adopt(scan.segments(), scan.appendable());
@@ -101,7 +102,9 @@ final class WalOpener {
     }
   }
 
-  /** Opens a segment at {@code position} by the spare, made now if there is none. */
+  /**
+   * Starts a segment at {@code position}, and first preallocates its file if necessary.
+   */
   private void begin(long position) throws IOException {
     if (!hasSpare) {
       store.prepareSpare(() -> false);
@@ -112,10 +115,9 @@ final class WalOpener {
   }
 
   /**
-   * Releases whatever was acquired, however far opening came; no other thread may be using it any
-   * more.
+   * Releases the resources of a failed attempt to open the log. No other thread may still be using them.
    */
-  void giveUp(Throwable why) {
+  void abort(Throwable why) {
     try {
       store.close();
     } catch (IOException | RuntimeException e) {

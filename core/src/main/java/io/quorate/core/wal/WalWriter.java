@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Takes batches from the queue to the disk. A batch is whatever was queued during the previous
- * fsync; what is acknowledged is the position captured before the fsync, never a later one. The
- * first error ends it: nothing is retried.
+ * Writes and fsyncs batches (group commit). A batch consists of the records that were queued during the previous fsync.
+ * 
+ * <p>The durable position advances only to the end of the bytes that were written before the fsync began, never to the queue's current tail. The first error stops the writer for good: after a failed fsync the kernel may have dropped the dirty pages, so a retry could succeed and acknowledge data that is not on disk.
  */
 final class WalWriter {
   private final AppendQueue queue;
@@ -27,7 +27,9 @@ final class WalWriter {
     return forces.sum();
   }
 
-  /** Works until the queue is closed and empty. */
+  /**
+   * Writes batches until the queue is closed and drained, or a write fails.
+   */
   void run() {
     try {
       for (Batch batch = queue.awaitBatch(); batch != null; batch = queue.awaitBatch()) {
@@ -38,7 +40,9 @@ final class WalWriter {
     }
   }
 
-  /** Does what is due now. */
+  /**
+   * Writes the batches that are due, without waiting for more.
+   */
   void pump() {
     for (Batch batch = queue.pollBatch(); batch != null; batch = queue.pollBatch()) {
       work(batch);
@@ -54,7 +58,9 @@ final class WalWriter {
     }
   }
 
-  /** No caller may wait for a writer that has ended. */
+  /**
+   * Fails all waiters and appenders, which would otherwise block forever.
+   */
   private void fail(Throwable cause) {
     try {
       gate.fail(cause);

@@ -76,7 +76,7 @@ public final class WriteAheadLog implements AutoCloseable {
     ownership = opening.ownership();
     long next = recovery.nextPosition();
     gate = new DurableGate(disk.describe(), next, new Completions(inline));
-    Runnable prepare = this::askForSpare;
+    Runnable prepare = this::requestSpare;
     Segment active = store.segments().getLast();
     queue =
         new AppendQueue(
@@ -132,13 +132,15 @@ public final class WriteAheadLog implements AutoCloseable {
       return log;
     } catch (Exception | Error e) {
       housekeeper.close();
-      opening.giveUp(e);
-      throw unopened(opening, e);
+      opening.abort(e);
+      throw openFailure(opening, e);
     }
   }
 
-  /** What to throw where opening threw; an error, or what {@code judge} threw, as it is. */
-  private static RuntimeException unopened(WalOpener opening, Throwable e) {
+  /**
+   * Translates a failure to open the log. Errors and the exceptions of {@code judge} are not wrapped.
+   */
+  private static RuntimeException openFailure(WalOpener opening, Throwable e) {
     if (e instanceof Error error) {
       throw error;
     }
@@ -161,12 +163,14 @@ public final class WriteAheadLog implements AutoCloseable {
     if (hasSpare) {
       queue.spareReady();
     } else {
-      askForSpare();
+      requestSpare();
     }
   }
 
-  /** Never throws: the append that asks must not fail because of it. */
-  private void askForSpare() {
+  /**
+   * Schedules the preallocation of the next segment. Never throws, so that it cannot fail an append.
+   */
+  private void requestSpare() {
     try {
       housekeeper.execute(this::prepareSpare);
     } catch (RuntimeException | Error e) {
@@ -174,7 +178,9 @@ public final class WriteAheadLog implements AutoCloseable {
     }
   }
 
-  /** Ends with a spare or a refusal, whatever happens: appends may be waiting for either. */
+  /**
+   * Preallocates the next segment. Every failure is reported to the queue, because appends may be waiting for the result.
+   */
   private void prepareSpare() {
     try {
       if (store.prepareSpare(() -> !queue.isOpen())) {
@@ -306,7 +312,7 @@ public final class WriteAheadLog implements AutoCloseable {
    * @throws WalPoisonedException if a write or fsync failed; the record may or may not survive
    */
   public void awaitDurable(long position) {
-    hurry(position);
+    requestFlush(position);
     if (inline) {
       while (!gate.isOpenFor(position)) {
         writer.pump();
@@ -324,7 +330,7 @@ public final class WriteAheadLog implements AutoCloseable {
    * @throws IllegalArgumentException if {@code position} is beyond the end of the log
    */
   public CompletableFuture<Void> whenDurable(long position) {
-    hurry(position);
+    requestFlush(position);
     return gate.whenDurable(position);
   }
 
@@ -339,16 +345,16 @@ public final class WriteAheadLog implements AutoCloseable {
    */
   public void whenDurable(long position, Consumer<@Nullable WalPoisonedException> told) {
     requireNonNull(told, "told");
-    hurry(position);
+    requestFlush(position);
     gate.whenDurable(position, told);
   }
 
-  private void hurry(long position) {
+  private void requestFlush(long position) {
     if (position > queue.tail()) {
       throw new IllegalArgumentException(
           "position: %d (expected: <= nextPosition, %d)".formatted(position, queue.tail()));
     }
-    queue.hurry(position);
+    queue.requestFlush(position);
   }
 
   /** Returns the position up to which the log is durable. It never decreases. */
@@ -502,7 +508,8 @@ public final class WriteAheadLog implements AutoCloseable {
     try (ownership) {
       store.close();
     } catch (Exception e) {
-      // All is fsynced already: what cannot be closed or unlocked ends with the process.
+      // Durability does not depend on closing, and the files and the lock are released when the
+      // process exits.
       LOG.warn("wal.release.failed dir={} cause={}", disk.describe(), e.toString());
     }
   }

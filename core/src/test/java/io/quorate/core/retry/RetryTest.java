@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class RetryTest {
 
   @Test
-  void pauses_double_up_to_the_cap_and_stay_there_for_ever() {
+  void backoff_doubles_until_it_reaches_the_cap() {
     Retry retry = Retry.exponential(ofMillis(50), ofSeconds(5)).jitter(0);
     assertThat(retry.pauseAfter(1, 7)).isEqualTo(ofMillis(50));
     assertThat(retry.pauseAfter(2, 7)).isEqualTo(ofMillis(100));
@@ -24,7 +24,7 @@ class RetryTest {
   }
 
   @Test
-  void jitter_shortens_a_pause_by_at_most_its_share_and_the_same_seed_repeats_it() {
+  void jitter_is_bounded_by_its_fraction_and_determined_by_the_seed() {
     Retry retry = Retry.exponential(ofSeconds(1), ofSeconds(1)).jitter(0.5);
     Set<Duration> seen = new HashSet<>();
     for (long seed = 0; seed < 1_000; seed++) {
@@ -37,7 +37,7 @@ class RetryTest {
   }
 
   @Test
-  void attempts_are_counted_with_the_first_one() {
+  void the_attempt_limit_includes_the_first_attempt() {
     Retry three = Retry.forever().attempts(3);
     assertThat(three.allowsAfter(2)).isTrue();
     assertThat(three.allowsAfter(3)).isFalse();
@@ -46,7 +46,7 @@ class RetryTest {
   }
 
   @Test
-  void bad_values_are_named() {
+  void invalid_arguments_are_named_in_the_error() {
     assertThatThrownBy(() -> Retry.exponential(Duration.ZERO, ofSeconds(1)))
         .hasMessage("first: PT0S (expected: > 0)");
     assertThatThrownBy(() -> Retry.exponential(ofSeconds(2), ofSeconds(1)))

@@ -13,17 +13,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What throws in the middle of an append leaves the log as if it had never been called. */
+/**
+ * Tests that an append that throws partway leaves the log unchanged.
+ */
 @Timeout(300)
 class BrokenAppendTest {
   @TempDir Path dir;
 
   private final WalConfig config = WalConfig.defaults().segmentBytes(16 << 10).freeBytesMin(0);
 
-  /** How many more readings of the clock work; negative: all. */
+  /**
+   * The number of clock reads before one throws; negative if none does.
+   */
   private int readings = -1;
 
-  private boolean saltless;
+  private boolean failNextSalt;
   private long salt = 1;
 
   private WriteAheadLog open() {
@@ -43,18 +47,17 @@ class BrokenAppendTest {
   }
 
   private long nextSalt() {
-    if (saltless) {
-      saltless = false;
+    if (failNextSalt) {
+      failNextSalt = false;
       throw new OutOfMemoryError("drill");
     }
     return salt++;
   }
 
   /**
-   * A buffer whose memory has been taken back: reading it throws. By reflection, because this part
-   * of the JDK is final only from 22 on.
+   * Returns a buffer whose memory has been freed, so that reading it throws. Uses reflection because the foreign memory API is a preview before JDK 22.
    */
-  private static ByteBuffer dead(int bytes) throws ReflectiveOperationException {
+  private static ByteBuffer freed(int bytes) throws ReflectiveOperationException {
     Class<?> arenas = Class.forName("java.lang.foreign.Arena");
     Object arena = arenas.getMethod("ofConfined").invoke(null);
     Object segment = arenas.getMethod("allocate", long.class).invoke(arena, (long) bytes);
@@ -82,16 +85,16 @@ class BrokenAppendTest {
 
   @Test
   void a_payload_that_cannot_be_read_leaves_no_hole() throws Exception {
-    ByteBuffer dead = dead(300);
+    ByteBuffer freed = freed(300);
     try (WriteAheadLog log = open()) {
       log.append(1, 0, 0, 0, new byte[100], true);
       long before = log.nextPosition();
-      assertThatThrownBy(() -> log.append(1, 0, -1, 0, dead, true))
+      assertThatThrownBy(() -> log.append(1, 0, -1, 0, freed, true))
           .isInstanceOf(IllegalStateException.class);
       assertThatThrownBy(
               () ->
                   log.appendAll(
-                      List.of(entry(-2, ByteBuffer.allocate(50)), entry(-3, dead)),
+                      List.of(entry(-2, ByteBuffer.allocate(50)), entry(-3, freed)),
                       true,
                       Room.NORMAL))
           .isInstanceOf(IllegalStateException.class);
@@ -103,32 +106,32 @@ class BrokenAppendTest {
   }
 
   @Test
-  void the_first_record_of_a_segment_that_fails_leaves_a_segment_for_the_next() throws Exception {
-    ByteBuffer dead = dead(3000);
-    List<Long> taken = new ArrayList<>();
+  void a_failed_append_at_rollover_leaves_the_log_usable() throws Exception {
+    ByteBuffer freed = freed(3000);
+    List<Long> accepted = new ArrayList<>();
     try (WriteAheadLog log = open()) {
       for (long i = 0; i < 12; i++) {
         long word = i;
-        assertThatThrownBy(() -> log.append(1, 0, word, 0, dead, true))
+        assertThatThrownBy(() -> log.append(1, 0, word, 0, freed, true))
             .isInstanceOf(IllegalStateException.class);
-        saltless = true;
+        failNextSalt = true;
         try {
           log.append(1, 0, i, 0, new byte[3000], i % 3 == 0);
-          taken.add(i);
+          accepted.add(i);
         } catch (OutOfMemoryError drill) {
           assertThat(drill).hasMessage("drill");
         }
-        saltless = false;
+        failNextSalt = false;
       }
       log.awaitDurable(log.nextPosition());
     }
-    assertThat(taken).hasSizeBetween(8, 12);
-    assertThat(reopened()).isEqualTo(taken);
+    assertThat(accepted).hasSizeBetween(8, 12);
+    assertThat(reopened()).isEqualTo(accepted);
   }
 
   @Test
-  void an_error_at_any_reading_of_the_clock_leaves_joint_appends_whole() {
-    List<Long> taken = new ArrayList<>();
+  void append_all_stays_atomic_when_reading_the_clock_fails() {
+    List<Long> accepted = new ArrayList<>();
     try (WriteAheadLog log = open()) {
       for (int good = 0; good < 12; good++) {
         List<WalEntry> three =
@@ -139,7 +142,7 @@ class BrokenAppendTest {
         readings = good % 6;
         try {
           log.appendAll(three, true, Room.NORMAL);
-          taken.addAll(List.of((long) good, (long) good, (long) good));
+          accepted.addAll(List.of((long) good, (long) good, (long) good));
         } catch (OutOfMemoryError drill) {
           assertThat(drill).hasMessage("drill");
         }
@@ -147,8 +150,8 @@ class BrokenAppendTest {
       }
       log.awaitDurable(log.nextPosition());
     }
-    assertThat(taken).hasSizeBetween(3, 35);
-    assertThat(reopened()).isEqualTo(taken);
+    assertThat(accepted).hasSizeBetween(3, 35);
+    assertThat(reopened()).isEqualTo(accepted);
   }
 
   @Test

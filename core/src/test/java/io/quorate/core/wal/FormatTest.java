@@ -15,7 +15,9 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The byte tables of the README's "File format", built by hand: no code of the log is used. */
+/**
+ * Checks the documented file format against bytes that are built without the log's own encoders.
+ */
 class FormatTest {
   private static final long SALT = 0x1122334455667788L;
   private static final int SEGMENT_BYTES = 8192;
@@ -104,7 +106,7 @@ class FormatTest {
   }
 
   @Test
-  void bytes_laid_by_the_table_are_read() throws IOException {
+  void the_log_reads_the_documented_format() throws IOException {
     byte[] hello = {'h', 'e', 'l', 'l', 'o'};
     byte[] segment =
         segment(
@@ -129,7 +131,7 @@ class FormatTest {
   }
 
   @Test
-  void what_the_log_writes_is_what_the_table_says() throws IOException {
+  void the_log_writes_the_documented_format() throws IOException {
     WalRuntime runtime = new WalRuntime(() -> 0, () -> SALT, "a test", true);
     try (WriteAheadLog log = WriteAheadLog.open(new FileSystemDisk(dir), config, runtime)) {
       log.append(7, 65535, 0xA1, -2, new byte[] {1, 2, 3, 4, 5, 6, 7, 8}, true);

@@ -19,13 +19,17 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What opening a directory can meet. */
+/**
+ * Tests opening a log in directories that are locked, unwritable, full or left over from a crash.
+ */
 class OpeningTest {
   @TempDir Path dir;
 
   private final WalConfig config = WalConfig.defaults().segmentBytes(64 << 10).freeBytesMin(0);
 
-  /** A process of its own that appends until it is killed, and says what it was acknowledged. */
+  /**
+   * A child process that appends until it is killed, and prints the number of each acknowledged record.
+   */
   static final class Holder {
     private Holder() {}
 
@@ -82,7 +86,7 @@ class OpeningTest {
   }
 
   @Test
-  void a_killed_owner_leaves_a_log_that_opens_with_all_it_was_acknowledged() throws Exception {
+  void acknowledged_records_survive_killing_the_process() throws Exception {
     Process holder = fork(dir);
     BufferedReader output = output(holder);
     String line = output.readLine();
@@ -92,10 +96,12 @@ class OpeningTest {
     while (Long.parseLong(line) < 200) {
       line = output.readLine();
     }
-    holder.toHandle().destroyForcibly(); // Unlike the process's own, it leaves its output readable.
+    // Unlike Process.destroyForcibly, this leaves the output stream open.
+    holder.toHandle().destroyForcibly();
     long acknowledged = Long.parseLong(line);
     for (String more = output.readLine(); more != null; more = output.readLine()) {
-      acknowledged = Math.max(acknowledged, Long.parseLong("0" + more)); // The last may be cut.
+      // The last line may be truncated.
+      acknowledged = Math.max(acknowledged, Long.parseLong("0" + more));
     }
     holder.waitFor();
     try (WriteAheadLog log = WriteAheadLog.open(dir, config)) {
@@ -109,7 +115,7 @@ class OpeningTest {
   }
 
   @Test
-  void a_file_in_place_of_the_directory_is_named_and_kept() throws IOException {
+  void a_file_in_place_of_the_directory_is_reported_and_left_unchanged() throws IOException {
     Path file = Files.writeString(dir.resolve("log"), "mine");
     assertThatThrownBy(() -> WriteAheadLog.open(file, config))
         .isInstanceOf(WalUnavailableException.class)
@@ -119,7 +125,7 @@ class OpeningTest {
   }
 
   @Test
-  void a_directory_that_cannot_be_written_is_named() throws IOException {
+  void an_unwritable_directory_is_named_in_the_error() throws IOException {
     Files.createDirectory(dir.resolve("owner.lock")); // Stops even a superuser.
     assertThatThrownBy(() -> WriteAheadLog.open(dir, config))
         .isInstanceOf(WalUnavailableException.class)
@@ -130,7 +136,7 @@ class OpeningTest {
   }
 
   @Test
-  void a_directory_in_which_even_a_superuser_may_not_write_is_named_with_the_remedy() {
+  void a_system_directory_is_rejected_with_advice() {
     Path sealed = Path.of("/sys/kernel");
     assumeTrue(
         Files.isDirectory(sealed), "only Linux has a directory that root cannot write to either");
@@ -144,7 +150,7 @@ class OpeningTest {
   }
 
   @Test
-  void a_directory_without_the_right_to_write_is_named_and_can_be_put_right() throws IOException {
+  void a_read_only_directory_opens_once_its_permissions_are_fixed() throws IOException {
     try (WriteAheadLog log = WriteAheadLog.open(dir, config)) {
       log.append(1, 0, 0, 0, new byte[9], true);
     }
@@ -167,7 +173,7 @@ class OpeningTest {
   }
 
   @Test
-  void a_disk_without_room_for_a_first_segment_is_full_and_left_empty() throws IOException {
+  void a_new_log_cannot_open_without_space_for_its_first_segment() throws IOException {
     assertThatThrownBy(() -> WriteAheadLog.open(dir, config.freeBytesMin(Long.MAX_VALUE / 2)))
         .isInstanceOf(WalFullException.class)
         .hasMessageContaining("freeBytesMin keeps");
@@ -175,7 +181,7 @@ class OpeningTest {
   }
 
   @Test
-  void what_a_crash_or_a_person_left_in_the_directory_does_no_harm() throws IOException {
+  void leftover_and_unrelated_files_do_not_prevent_opening() throws IOException {
     Files.write(dir.resolve("spare.tmp"), new byte[1000]);
     Files.write(dir.resolve("spare"), new byte[77]);
     Files.writeString(dir.resolve("notes.txt"), "mine");
@@ -191,7 +197,7 @@ class OpeningTest {
   }
 
   @Test
-  void a_log_goes_on_with_segments_of_another_size() {
+  void the_segment_size_can_change_between_restarts() {
     List<Long> ends = new ArrayList<>();
     for (int bytes : List.of(64 << 10, 1 << 20, 32 << 10, 1 << 20)) {
       WalConfig other = WalConfig.defaults().segmentBytes(bytes).freeBytesMin(0);

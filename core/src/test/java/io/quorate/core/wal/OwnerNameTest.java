@@ -19,28 +19,32 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who owns a log is written down for people if there is room, and never wrongly. */
+/**
+ * Tests that the lock file names its current owner or, on a full disk, no owner at all.
+ */
 class OwnerNameTest {
   @TempDir Path dir;
 
   private static final String OLD = "pid 123456 on a host with a long name since long ago";
   private static final String NEW = "pid 7 on h";
 
-  /** A file on a disk that takes so many bytes more. */
-  private static final class Full extends FileChannel {
+  /**
+   * A file that rejects writes beyond a given size, as on a full disk.
+   */
+  private static final class LimitedFile extends FileChannel {
     private final FileChannel file;
-    private final int room;
+    private final int capacity;
     private final boolean broken;
 
-    Full(FileChannel file, int room, boolean broken) {
+    LimitedFile(FileChannel file, int capacity, boolean broken) {
       this.file = file;
-      this.room = room;
+      this.capacity = capacity;
       this.broken = broken;
     }
 
     @Override
     public int write(ByteBuffer source, long position) throws IOException {
-      int fits = (int) Math.min(source.remaining(), room - position);
+      int fits = (int) Math.min(source.remaining(), capacity - position);
       if (fits <= 0) {
         throw new IOException("No space left on device");
       }
@@ -139,14 +143,14 @@ class OwnerNameTest {
     }
   }
 
-  private Full lockFile(int room, boolean broken) throws IOException {
+  private LimitedFile lockFile(int capacity, boolean broken) throws IOException {
     Path file = Files.writeString(dir.resolve("lock"), OLD + "\n");
-    return new Full(FileChannel.open(file, READ, WRITE), room, broken);
+    return new LimitedFile(FileChannel.open(file, READ, WRITE), capacity, broken);
   }
 
   @Test
   void a_shorter_name_replaces_a_longer_one() throws IOException {
-    try (Full file = lockFile(1000, false)) {
+    try (LimitedFile file = lockFile(1000, false)) {
       FileSystemDisk.name(file, NEW);
       assertThat(FileSystemDisk.ownerIn(file)).isEqualTo(NEW);
       assertThat(dir.resolve("lock")).hasContent(NEW + "\n");
@@ -154,17 +158,17 @@ class OwnerNameTest {
   }
 
   @Test
-  void what_is_left_of_a_longer_name_is_not_shown() throws IOException {
-    try (Full file = lockFile(1000, false)) {
+  void the_remainder_of_a_longer_name_is_ignored() throws IOException {
+    try (LimitedFile file = lockFile(1000, false)) {
       file.write(UTF_8.encode(NEW + "\n"), 0);
       assertThat(FileSystemDisk.ownerIn(file)).isEqualTo(NEW);
     }
   }
 
   @Test
-  void where_a_name_finds_no_room_nobody_is_named() throws IOException {
-    for (int room = 0; room <= NEW.length(); room++) {
-      try (Full file = lockFile(room, false)) {
+  void the_owner_is_unidentified_if_its_name_does_not_fit_on_the_disk() throws IOException {
+    for (int capacity = 0; capacity <= NEW.length(); capacity++) {
+      try (LimitedFile file = lockFile(capacity, false)) {
         FileSystemDisk.name(file, NEW);
         assertThat(FileSystemDisk.ownerIn(file)).isEqualTo("an unidentified process");
       }
@@ -173,7 +177,7 @@ class OwnerNameTest {
 
   @Test
   void a_name_that_can_be_neither_replaced_nor_removed_is_an_error() throws IOException {
-    try (Full file = lockFile(0, true)) {
+    try (LimitedFile file = lockFile(0, true)) {
       assertThatThrownBy(() -> FileSystemDisk.name(file, NEW))
           .isInstanceOf(IOException.class)
           .hasMessage("Input/output error")
@@ -182,7 +186,7 @@ class OwnerNameTest {
   }
 
   @Test
-  void a_log_whose_lock_file_takes_no_byte_opens_all_the_same() throws IOException {
+  void the_log_opens_even_if_writing_the_lock_file_fails() throws IOException {
     Path full = Path.of("/dev/full"); // Every write to it fails as on a full disk.
     assumeTrue(Files.isWritable(full), "only Linux has /dev/full");
     WalConfig config = WalConfig.defaults().segmentBytes(64 << 10).freeBytesMin(0);

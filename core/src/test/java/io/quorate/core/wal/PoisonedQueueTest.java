@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Between the gate, which knows of a failed force first, and the queue, which is told then. */
+/**
+ * Tests the window in which a failed fsync has been reported to the gate but not yet to the queue.
+ */
 class PoisonedQueueTest {
   private static final String DIRECTORY = "a directory";
 
@@ -24,7 +26,7 @@ class PoisonedQueueTest {
           () -> {});
 
   @Test
-  void who_waits_for_room_hears_of_the_failure() {
+  void a_failed_log_is_no_longer_reported_as_full() {
     queue.spareRefused(new WalFullException(DIRECTORY, "drill", null));
     assertThat(queue.hasRoom()).isFalse();
     gate.fail(new IOException("drill"));
@@ -39,7 +41,7 @@ class PoisonedQueueTest {
   }
 
   @Test
-  void who_has_seen_the_failure_appends_no_more() {
+  void appends_are_rejected_as_soon_as_a_waiter_can_see_the_failure() {
     long tail = append();
     gate.fail(new IOException("drill"));
     assertThatThrownBy(() -> gate.await(tail)).isInstanceOf(WalPoisonedException.class);

@@ -21,9 +21,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Durable appends a second, and how long each took, on a real disk: {@code WalBench DIR SECONDS
- * THREADS...}; {@code 64v} means 64 virtual threads, {@code naive64} one write and fsync per
- * append.
+ * Measures the throughput and latency of durable appends on a real disk: {@code WalBench DIR SECONDS THREADS...}. {@code 64v} means 64 virtual threads, and {@code naive64} means 64 threads without group commit.
  */
 final class WalBench {
   private static final int PAYLOAD_BYTES = 256;
@@ -119,7 +117,9 @@ final class WalBench {
     return all.stream().flatMapToLong(Arrays::stream).toArray();
   }
 
-  /** Appends until the time has come; returns how long each took. */
+  /**
+   * Appends until the deadline, and returns the latency of each append.
+   */
   private static long[] appendUntil(Subject subject, long end) {
     ByteBuffer payload = ByteBuffer.wrap(new byte[PAYLOAD_BYTES]);
     long[] nanos = new long[1 << 10];

@@ -14,7 +14,7 @@ class WalConfigTest {
   }
 
   @Test
-  void defaults_are_what_their_javadoc_says() {
+  void the_defaults_match_their_javadoc() {
     WalConfig config = WalConfig.defaults();
     assertThat(config.segmentBytes()).isEqualTo(64 << 20);
     assertThat(config.recordBytesMax()).isEqualTo(16 << 20);
@@ -25,7 +25,7 @@ class WalConfigTest {
   }
 
   @Test
-  void each_bound_is_named_with_its_value_and_rule() {
+  void an_out_of_range_option_is_reported_with_its_value_and_bounds() {
     WalConfig config = WalConfig.defaults();
     refused(() -> config.segmentBytes(8191), "segmentBytes: 8191 (expected: a multiple of 4096,");
     refused(() -> config.segmentBytes(4096), "segmentBytes: 4096");

@@ -19,7 +19,7 @@ class WalToolTest {
       WalConfig.defaults()
           .segmentBytes(64 << 10)
           .freeBytesMin(0)
-          .idleAfter(Duration.ofMinutes(1)); // No seal moves the end of the log.
+          .idleAfter(Duration.ofMinutes(1)); // No idle seal shifts positions.
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
@@ -54,7 +54,7 @@ class WalToolTest {
   }
 
   @Test
-  void verify_tells_the_verdict_by_exit_code_and_changes_nothing() throws IOException {
+  void verify_reports_the_verdict_in_its_exit_code_and_changes_nothing() throws IOException {
     write();
     assertThat(run("verify", dir.toString())).isZero();
     assertThat(out.toString(UTF_8)).startsWith("CLEAN").contains("records 3");
@@ -76,7 +76,7 @@ class WalToolTest {
   }
 
   @Test
-  void an_owned_log_a_missing_log_and_wrong_usage_are_told_apart_from_damage() {
+  void a_locked_log_a_missing_log_and_bad_usage_exit_with_code_2() {
     assertThat(run("verify", dir.toString())).isEqualTo(2);
     assertThat(err.toString(UTF_8)).contains("no log");
     assertThat(run("verify", dir.resolve("none").toString())).isEqualTo(2);

@@ -29,7 +29,9 @@ class WriteAheadLogTest {
 
   private final WalConfig config = WalConfig.defaults().segmentBytes(64 << 10).freeBytesMin(0);
 
-  /** For exact positions: no seal moves the end of the log, however slow the machine is. */
+  /**
+   * Delays the seal that an idle log appends, so that tests can assert exact positions.
+   */
   private final WalConfig unsealed = config.idleAfter(Duration.ofMinutes(1));
 
   private static List<WalRecord> all(WriteAheadLog log) {
@@ -43,7 +45,7 @@ class WriteAheadLogTest {
   }
 
   @Test
-  void what_was_appended_is_replayed_in_order_over_restarts_and_segments() {
+  void records_are_replayed_in_order_across_restarts_and_segments() {
     List<Long> ends = new ArrayList<>();
     for (int run = 0; run < 3; run++) {
       try (WriteAheadLog log = WriteAheadLog.open(dir, config)) {
@@ -75,7 +77,7 @@ class WriteAheadLogTest {
   }
 
   @Test
-  void positions_lie_behind_records_and_replay_starts_and_stops_anywhere() {
+  void appends_return_end_positions_and_replay_can_start_and_stop_anywhere() {
     try (WriteAheadLog log = WriteAheadLog.open(dir, unsealed)) {
       List<Long> ends = new ArrayList<>();
       for (int i = 0; i < 100; i++) {
@@ -105,7 +107,7 @@ class WriteAheadLogTest {
   /** The writer sleeps without a timer once the log is sealed: an append has to wake it. */
   @Test
   @Timeout(300)
-  void a_record_that_nobody_waits_for_is_written_soon_also_after_a_rest() {
+  void a_lazy_record_is_flushed_even_after_the_writer_was_idle() {
     try (WriteAheadLog log = WriteAheadLog.open(dir, config.idleAfter(Duration.ofMillis(1)))) {
       for (int i = 0; i < 20; i++) {
         long end = log.append(1, 0, i, 0, new byte[5], false);
@@ -115,7 +117,7 @@ class WriteAheadLogTest {
   }
 
   @Test
-  void payloads_of_every_kind_come_back_and_buffers_are_left_as_they_were() {
+  void payloads_round_trip_and_the_callers_buffers_are_unchanged() {
     byte[] large = new byte[1 << 20];
     new SplittableRandom(1).nextBytes(large);
     WalConfig big = WalConfig.defaults().segmentBytes(4 << 20).freeBytesMin(0);
@@ -154,7 +156,7 @@ class WriteAheadLogTest {
   }
 
   @Test
-  void a_closed_log_and_positions_it_does_not_know_are_refused() {
+  void a_closed_log_and_positions_beyond_the_end_are_rejected() {
     WriteAheadLog log = WriteAheadLog.open(dir, unsealed);
     long end = log.append(1, 0, 0, 0, new byte[5], false);
     assertThatThrownBy(() -> log.awaitDurable(end + 1))
@@ -193,7 +195,7 @@ class WriteAheadLogTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void what_64_threads_were_acknowledged_is_there_after_reopening(boolean virtual)
+  void records_acknowledged_to_64_threads_survive_reopening(boolean virtual)
       throws InterruptedException {
     int threads = 64;
     int each = 150;
@@ -248,7 +250,8 @@ class WriteAheadLogTest {
                     () -> {
                       for (int i = 0; i < each; i++) {
                         if (i == each / 2) {
-                          cut.join(); // However late the first truncation is, half comes after it.
+                          // Ensures that half of the appends follow the first truncation.
+                          cut.join();
                         }
                         log.awaitDurable(log.append(1, stream, i, 0, new byte[700], true));
                       }

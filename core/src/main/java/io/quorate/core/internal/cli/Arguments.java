@@ -43,7 +43,7 @@ public final class Arguments {
       } else if (switches.contains(name)) {
         parsed.put(name, oneOf(name, parts.length == 2 ? parts[1] : "true", "true", "false"));
       } else if (!valued.contains(name)) {
-        // Without its value, which may be a password.
+        // The message omits the value, which may be a password.
         throw new IllegalArgumentException(name + ": unknown option");
       } else if (parts.length == 2) {
         parsed.put(name, parts[1]);
@@ -154,7 +154,9 @@ public final class Arguments {
         "%s: %s (expected: a whole number%s)".formatted(name, value, bounds));
   }
 
-  /** Returns the same for an optional option, or {@code otherwise} if it is not given. */
+  /**
+   * Returns the value of an option as a number within inclusive bounds, or {@code otherwise} if it is absent.
+   */
   public long number(String name, long min, long max, long otherwise) {
     return options.containsKey(name) ? number(name, min, max) : otherwise;
   }

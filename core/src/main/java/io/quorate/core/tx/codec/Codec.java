@@ -118,7 +118,7 @@ public final class Codec<T extends @Nullable Object> {
    * @throws UnsupportedPayloadException if part of the type cannot be serialized; the message
    *     identifies that part
    */
-  @SuppressWarnings("unchecked") // each codec is the one of the class it is chosen for
+  @SuppressWarnings("unchecked") // each branch selects the codec for T
   public static <T> Codec<T> of(Class<T> type) {
     requireNonNull(type, "type");
     Codec<?> builtIn = null;
@@ -158,7 +158,7 @@ public final class Codec<T extends @Nullable Object> {
   }
 
   /**
-   * Creates a codec from two functions. If a function throws anything other than an {@link Error},
+   * Creates a codec from two functions. If a function throws anything, even an {@link Error},
    * or returns {@code null}, the codec throws a {@link PayloadException}, with the original
    * exception as its cause.
    *
@@ -250,7 +250,9 @@ public final class Codec<T extends @Nullable Object> {
     throw new PayloadException("string", "lone surrogate (expected: Unicode text)");
   }
 
-  /** The text that UTF-8 bytes hold; not {@code new String}, which would replace what is wrong. */
+  /**
+   * Decodes UTF-8, and rejects the malformed input that {@code new String} would silently replace.
+   */
   static String text(byte[] bytes, String path) {
     // Only a replacement character can hide malformed input from the fast conversion.
     String lenient = new String(bytes, StandardCharsets.UTF_8);

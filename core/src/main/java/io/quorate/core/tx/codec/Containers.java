@@ -13,11 +13,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The shapes that hold others. */
+/**
+ * The JSON mappings of container types: optional values, lists, sets and maps.
+ */
 final class Containers {
   private Containers() {}
 
-  /** {@code Optional<T>}: as {@code T}, or nothing. */
+  /**
+   * Maps {@code Optional<T>} like {@code T}. An empty value is omitted or written as null.
+   */
   record OptionalShape(Shape of) implements Shape {
     @Override
     public String expected() {
@@ -50,7 +54,9 @@ final class Containers {
     }
   }
 
-  /** {@code @Nullable T}: as {@code T}, or nothing. */
+  /**
+   * Maps {@code @Nullable T} like {@code T}. A null value is omitted or written as null.
+   */
   record NullableShape(Shape of) implements Shape {
     @Override
     public String expected() {
@@ -122,7 +128,9 @@ final class Containers {
     }
   }
 
-  /** {@code Set<T>}: an array in the order of its elements' bytes. */
+  /**
+   * {@code Set<T>}: an array, sorted by the encoded elements so that equal sets have equal bytes.
+   */
   record SetShape(Shape of) implements Shape {
     @Override
     public String expected() {
@@ -136,10 +144,10 @@ final class Containers {
       int size = 2;
       for (Object element : (Set<?>) value) {
         out.path().index(elements.size());
-        byte[] written = out.apart(() -> Shape.writeElement(of, element, out));
+        byte[] written = out.capture(() -> Shape.writeElement(of, element, out));
         elements.add(written);
         size += written.length + 1;
-        out.requireRoom(size);
+        out.requireCapacity(size);
       }
       elements.sort(Arrays::compareUnsigned);
       out.ascii('[');
@@ -180,7 +188,9 @@ final class Containers {
     }
   }
 
-  /** {@code Map<String, T>}: an object in the order of its keys. */
+  /**
+   * {@code Map<String, T>}: an object, sorted by key.
+   */
   record MapShape(Shape of) implements Shape {
     @Override
     public String expected() {

@@ -2,7 +2,9 @@ package io.quorate.core.tx.codec;
 
 import static java.util.Objects.requireNonNull;
 
-/** A type's JSON form: its shape, checked as a whole. */
+/**
+ * Encodes and decodes one type as JSON, using a {@link Shape} that is validated on creation.
+ */
 final class JsonForm<T> {
   private final Class<T> type;
   private final Shape shape;
@@ -30,7 +32,7 @@ final class JsonForm<T> {
     return out.toBytes();
   }
 
-  @SuppressWarnings("unchecked") // the shape is T's; primitives have no cast through their class
+  @SuppressWarnings("unchecked") // the shape produces a T, and Class.cast fails for primitives
   T decode(byte[] bytes) {
     JsonPath path = new JsonPath(type.getSimpleName());
     JsonReader in = new JsonReader(Codec.text(bytes, path.toString()), path);

@@ -4,15 +4,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a reader or writer is within a value. Every object and array is one segment, so its length
- * is the depth of nesting, and is bounded.
- *
- * <p>An error leaves the path unchanged, so that the code that catches it can report where it
- * happened.
+ * The current location of a reader or writer within a value. Each enclosing object or array is one segment, so the path also enforces the nesting limit.
+ * 
+ * <p>An error leaves the path unchanged, so that the code that catches it can report where it happened.
  */
 final class JsonPath {
 
-  /** How deep objects and arrays may nest; keeps recursion far from any stack's end. */
+  /**
+   * The maximum nesting depth of objects and arrays, which prevents a stack overflow.
+   */
   static final int DEPTH_MAX = 100;
 
   private static final int MEMBER = -1;
@@ -30,7 +30,9 @@ final class JsonPath {
     this.root = root;
   }
 
-  /** Enters an object or array; {@link #member}, {@link #key} and {@link #index} then say where. */
+  /**
+   * Enters an object or array. {@link #member}, {@link #key} and {@link #index} then set the location within it.
+   */
   void enter() {
     if (depth == DEPTH_MAX) {
       throw error("nested too deep (expected: <= " + DEPTH_MAX + " objects and arrays)");
@@ -48,7 +50,9 @@ final class JsonPath {
     depth--;
   }
 
-  /** Moves to a part of the innermost object, written as it will be shown: {@code .price}. */
+  /**
+   * Moves to a member of the innermost object, given in display form, such as {@code .price}.
+   */
   void member(String shown) {
     names[depth - 1] = shown;
     indexes[depth - 1] = MEMBER;

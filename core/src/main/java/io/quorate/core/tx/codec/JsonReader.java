@@ -9,7 +9,9 @@ import java.util.Set;
  */
 final class JsonReader {
 
-  /** The longest number, in characters: bounds what the conversion of one can cost. */
+  /**
+   * The maximum length of a number, in characters, which bounds the cost of parsing it.
+   */
   static final int NUMBER_LENGTH_MAX = 1000;
 
   private final JsonPath path;
@@ -32,9 +34,11 @@ final class JsonReader {
     }
   }
 
-  /** Whether a {@code null} is next; takes it if so. */
+  /**
+   * Consumes a {@code null} literal if one is next, and returns whether it did.
+   */
   boolean nextIsNull() {
-    space();
+    skipWhitespace();
     if (at < text.length() && text.charAt(at) == 'n') {
       literal("null");
       return true;
@@ -43,7 +47,7 @@ final class JsonReader {
   }
 
   boolean bool() {
-    space();
+    skipWhitespace();
     char c = at < text.length() ? text.charAt(at) : 0;
     if (c == 't') {
       literal("true");
@@ -63,9 +67,11 @@ final class JsonReader {
     at += literal.length();
   }
 
-  /** Takes a number in JSON's form. */
+  /**
+   * Reads a JSON number and returns its text.
+   */
   String number(String expected) {
-    space();
+    skipWhitespace();
     int start = at;
     if (at < text.length() && text.charAt(at) == '-') {
       at++;
@@ -106,9 +112,11 @@ final class JsonReader {
     }
   }
 
-  /** Takes a string and gives it without its escapes. */
+  /**
+   * Reads a string and resolves its escape sequences.
+   */
   String string(String expected) {
-    space();
+    skipWhitespace();
     if (at >= text.length() || text.charAt(at) != '"') {
       throw unexpected(expected);
     }
@@ -149,12 +157,14 @@ final class JsonReader {
     return value;
   }
 
-  /** The four digits behind the {@code u} that is next; leaves the last of them next. */
+  /**
+   * Reads the four digits of a Unicode escape. Starts at the {@code u} and stops at the last digit.
+   */
   private char hex() {
     int value = 0;
     for (int i = 0; i < 4; i++) {
       at++;
-      // Not Character.digit: it takes the digits of other scripts too.
+      // Character.digit would also accept non-ASCII digits.
       char c = at < text.length() ? text.charAt(at) : 0;
       int digit = "0123456789abcdef".indexOf(c >= 'A' && c <= 'F' ? c | 0x20 : c);
       if (digit < 0) {
@@ -165,7 +175,9 @@ final class JsonReader {
     return (char) value;
   }
 
-  /** The text came out of UTF-8, so that only escapes can bring a lone surrogate in. */
+  /**
+   * Rejects lone surrogates. The input was valid UTF-8, so only escape sequences can produce them.
+   */
   private String wellFormed(StringBuilder unescaped) {
     for (int i = 0; i < unescaped.length(); i++) {
       char c = unescaped.charAt(i);
@@ -182,18 +194,17 @@ final class JsonReader {
   }
 
   /**
-   * Enters an object or array and says whether it holds anything; one that does not is left again.
-   *
+   * Enters an object or array, and returns whether it has any elements. An empty one is consumed entirely.
    * @param brackets {@code "{}"} or {@code "[]"}
    */
   boolean enter(String brackets, String expected) {
-    space();
+    skipWhitespace();
     if (at >= text.length() || text.charAt(at) != brackets.charAt(0)) {
       throw unexpected(expected);
     }
     at++;
     path.enter();
-    space();
+    skipWhitespace();
     if (at < text.length() && text.charAt(at) == brackets.charAt(1)) {
       at++;
       path.leave();
@@ -204,7 +215,7 @@ final class JsonReader {
 
   /** Whether another element follows the one just read; leaves the object or array if none does. */
   boolean more(String brackets) {
-    space();
+    skipWhitespace();
     char c = at < text.length() ? text.charAt(at) : 0;
     if (c == ',') {
       at++;
@@ -218,14 +229,16 @@ final class JsonReader {
     throw unexpected("',' or '" + brackets.charAt(1) + "'");
   }
 
-  /** Takes a member's name and the colon behind it. */
+  /**
+   * Reads a member's name and the following colon, and rejects a duplicate name.
+   */
   String name(Set<String> seen) {
     String name = string("a member's name in quotes");
     if (!seen.add(name)) {
       throw path.error(
           "member \"%s\" twice (expected: once)".formatted(JsonPath.abbreviated(name)));
     }
-    space();
+    skipWhitespace();
     if (at >= text.length() || text.charAt(at) != ':') {
       throw unexpected("':'");
     }
@@ -233,9 +246,11 @@ final class JsonReader {
     return name;
   }
 
-  /** Reads over a value of any kind, which must be well formed all the same. */
+  /**
+   * Skips a value of any type, but still validates its syntax.
+   */
   void skip() {
-    space();
+    skipWhitespace();
     switch (at < text.length() ? text.charAt(at) : 0) {
       case '{' -> {
         Set<String> seen = new HashSet<>();
@@ -258,23 +273,25 @@ final class JsonReader {
     }
   }
 
-  private void space() {
+  private void skipWhitespace() {
     while (at < text.length() && " \t\n\r".indexOf(text.charAt(at)) >= 0) {
       at++;
     }
   }
 
   private boolean atEnd() {
-    space();
+    skipWhitespace();
     return at == text.length();
   }
 
-  /** The error for what stands at the current position. */
+  /**
+   * Creates the exception for an unexpected token at the current position.
+   */
   PayloadException unexpected(String expected) {
-    return path.error("%s at character %d (expected: %s)".formatted(shown(), at, expected));
+    return path.error("%s at character %d (expected: %s)".formatted(describeToken(), at, expected));
   }
 
-  private String shown() {
+  private String describeToken() {
     if (at >= text.length()) {
       return "the text ends";
     }

@@ -22,8 +22,10 @@ final class JsonWriter {
     return Arrays.copyOf(buffer, size);
   }
 
-  /** What {@code writing} writes, instead of writing it. */
-  byte[] apart(Runnable writing) {
+  /**
+   * Runs {@code writing} and returns its bytes instead of adding them to the output.
+   */
+  byte[] capture(Runnable writing) {
     int start = size;
     writing.run();
     byte[] written = Arrays.copyOfRange(buffer, start, size);
@@ -119,8 +121,10 @@ final class JsonWriter {
     buffer[size++] = (byte) (0x80 | (codePoint & 0x3F));
   }
 
-  /** Refuses what would make the payload too long, before it is all in memory. */
-  void requireRoom(int bytes) {
+  /**
+   * Enforces the payload size limit before the bytes are buffered.
+   */
+  void requireCapacity(int bytes) {
     if (bytes > Codec.BYTES_MAX - size) {
       throw path.error(
           "the payload exceeds %d bytes (expected: less; %s)"
@@ -129,7 +133,7 @@ final class JsonWriter {
   }
 
   private void ensure(int bytes) {
-    requireRoom(bytes);
+    requireCapacity(bytes);
     if (size + bytes > buffer.length) {
       buffer = Arrays.copyOf(buffer, Math.max(size + bytes, buffer.length * 2));
     }

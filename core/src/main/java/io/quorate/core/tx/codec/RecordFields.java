@@ -12,34 +12,37 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields that protocols write into the bodies of their records. Numbers are big endian; texts
- * and byte strings are a four byte length and the bytes; instants are eight bytes of seconds and
- * four of nanoseconds, preceded by one byte 0 or 1 where they may be absent; constants are one byte
- * that never changes its meaning.
- *
- * <p>What cannot be read throws {@link IOException} or {@link IllegalArgumentException}; nothing
- * larger than what is left is ever allocated. Stateless.
- *
+ * Encodes the fields of protocol record bodies. Numbers are big endian. Strings and byte arrays have a four-byte length prefix. An instant is eight bytes of seconds and four of nanoseconds, preceded by a presence byte if it is optional. An enum constant is a one-byte code that is stable across releases.
+ * 
+ * <p>Malformed input causes an {@link IOException} or {@link IllegalArgumentException}. Lengths are checked against the remaining input before memory is allocated. Stateless.
  * @hidden
  */
 @Internal
 public final class RecordFields {
-  /** Causes and reasons are for people: what is longer, in characters, is cut. */
+  /**
+   * The length, in characters, at which human-readable causes and reasons are truncated.
+   */
   public static final int TEXT_LENGTH_MAX = 1_000;
 
   private RecordFields() {}
 
-  /** Writes a text as it is. */
+  /**
+   * Writes a string as UTF-8, without truncating it.
+   */
   public static void text(DataOutputStream out, String text) throws IOException {
     bytes(out, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Writes a text for people, cut to {@value #TEXT_LENGTH_MAX} characters. */
+  /**
+   * Writes a human-readable string, truncated after {@value #TEXT_LENGTH_MAX} characters.
+   */
   public static void remark(DataOutputStream out, String text) throws IOException {
     text(out, text.length() <= TEXT_LENGTH_MAX ? text : text.substring(0, TEXT_LENGTH_MAX) + "…");
   }
 
-  /** Reads either. */
+  /**
+   * Reads a string that was written by {@code text} or {@link #remark}.
+   */
   public static String text(DataInputStream in) throws IOException {
     return new String(bytes(in), StandardCharsets.UTF_8);
   }
@@ -110,9 +113,8 @@ public final class RecordFields {
   }
 
   /**
-   * Reads a constant.
-   *
-   * @param code the byte that stands for each
+   * Reads an enum constant.
+   * @param code maps each constant to its one-byte code
    */
   public static <E> E constant(E[] values, ToIntFunction<E> code, DataInputStream in)
       throws IOException {

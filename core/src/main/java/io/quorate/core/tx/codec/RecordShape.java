@@ -9,8 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record: an object with its components in order. Made empty and completed once, so that a record
- * may contain itself.
+ * Maps a record to a JSON object with its components in declaration order. The components are set after construction, so that a record type may be recursive.
  */
 final class RecordShape implements Shape {
 
@@ -80,7 +79,7 @@ final class RecordShape implements Shape {
     try {
       return component.accessor().invokeExact(value);
     } catch (Throwable thrown) {
-      throw raised("its accessor failed", thrown, path);
+      throw wrap("its accessor failed", thrown, path);
     }
   }
 
@@ -108,7 +107,7 @@ final class RecordShape implements Shape {
         parts[i] = absent(components.get(i), path);
       }
     }
-    return made(parts, path);
+    return construct(parts, path);
   }
 
   private static @Nullable Object absent(Component component, JsonPath path) {
@@ -120,15 +119,15 @@ final class RecordShape implements Shape {
     throw path.error("missing (expected: %s)".formatted(component.shape().expected()));
   }
 
-  private Object made(@Nullable Object[] parts, JsonPath path) {
+  private Object construct(@Nullable Object[] parts, JsonPath path) {
     try {
       return constructor.invokeExact(parts);
     } catch (Throwable thrown) {
-      throw raised(type.getSimpleName() + " refused its components", thrown, path);
+      throw wrap(type.getSimpleName() + " refused its components", thrown, path);
     }
   }
 
-  private static PayloadException raised(String what, Throwable thrown, JsonPath path) {
+  private static PayloadException wrap(String what, Throwable thrown, JsonPath path) {
 
     return path.error(what + ": " + thrown, thrown);
   }

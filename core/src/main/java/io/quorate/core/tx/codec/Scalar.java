@@ -17,9 +17,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that is one JSON literal, number or string.
- *
- * @param expected what JSON it takes, for error messages
+ * Maps a value to a single JSON literal, number or string.
+ * @param expected a description of the accepted JSON, for error messages
  */
 record Scalar<T>(
     Class<T> type,
@@ -30,7 +29,9 @@ record Scalar<T>(
 
   private static final Map<Class<?>, Scalar<?>> ALL = all();
 
-  /** The scalar of a class, primitive or not; {@code null} where it is none. */
+  /**
+   * Returns the shape of a scalar class, primitive or boxed, or {@code null} for any other class.
+   */
   static @Nullable Shape of(Class<?> type) {
     return ALL.get(type);
   }
@@ -52,11 +53,11 @@ record Scalar<T>(
         new Scalar<>(
             Boolean.class, "true or false", (w, v) -> w.ascii(v.toString()), JsonReader::bool),
         boolean.class);
-    add(all, whole(Byte.class, Byte::valueOf), byte.class);
-    add(all, whole(Short.class, Short::valueOf), short.class);
-    add(all, whole(Integer.class, Integer::valueOf), int.class);
-    add(all, whole(Long.class, Long::valueOf), long.class);
-    add(all, whole(BigInteger.class, BigInteger::new), null);
+    add(all, integral(Byte.class, Byte::valueOf), byte.class);
+    add(all, integral(Short.class, Short::valueOf), short.class);
+    add(all, integral(Integer.class, Integer::valueOf), int.class);
+    add(all, integral(Long.class, Long::valueOf), long.class);
+    add(all, integral(BigInteger.class, BigInteger::new), null);
     add(all, number(BigDecimal.class, BigDecimal::new, value -> true), null);
     add(all, number(Float.class, Float::valueOf, Float::isFinite), float.class);
     add(all, number(Double.class, Double::valueOf, Double::isFinite), double.class);
@@ -90,13 +91,13 @@ record Scalar<T>(
     }
   }
 
-  private static <T extends Number> Scalar<T> whole(Class<T> type, Function<String, T> parse) {
+  private static <T extends Number> Scalar<T> integral(Class<T> type, Function<String, T> parse) {
     String expected = "a whole number (" + type.getSimpleName() + ")";
     return new Scalar<>(
         type,
         expected,
         (out, value) -> out.number(value.toString()),
-        // The type's own parser takes neither fraction nor exponent.
+        // The type's parser rejects fractions and exponents.
         in -> parsed(in, in.number(expected), expected, parse));
   }
 
@@ -116,7 +117,7 @@ record Scalar<T>(
           String digits = in.number(expected);
           T value = parsed(in, digits, expected, parse);
           if (!isFinite.apply(value)) {
-            throw misfit(in, digits, expected, null);
+            throw invalidValue(in, digits, expected, null);
           }
           return value;
         });
@@ -144,11 +145,11 @@ record Scalar<T>(
     try {
       return parse.apply(text);
     } catch (RuntimeException refused) {
-      throw misfit(in, text, expected, refused);
+      throw invalidValue(in, text, expected, refused);
     }
   }
 
-  private static PayloadException misfit(
+  private static PayloadException invalidValue(
       JsonReader in, String text, String expected, @Nullable Throwable cause) {
     return in.path()
         .error("%s (expected: %s)".formatted(JsonPath.abbreviated(text), expected), cause);
@@ -162,7 +163,7 @@ record Scalar<T>(
   }
 
   /**
-   * {@link UUID#fromString} also takes shorter groups, which would not come out as they went in.
+   * Parses a canonical UUID. {@link UUID#fromString} also accepts shortened groups, which would not round-trip.
    */
   private static UUID uuid(String text) {
     UUID uuid = UUID.fromString(text);

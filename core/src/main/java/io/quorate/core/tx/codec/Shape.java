@@ -2,48 +2,62 @@ package io.quorate.core.tx.codec;
 
 import org.jspecify.annotations.Nullable;
 
-/** How values of one type are written as JSON and read back. */
+/**
+ * The mapping between one Java type and JSON.
+ */
 interface Shape {
 
-  /** What JSON it takes, for error messages: {@code "a whole number"}. */
+  /**
+   * Describes the accepted JSON for error messages, for example {@code "a whole number"}.
+   */
   String expected();
 
   /**
-   * Writes a value.
-   *
-   * @param value of the shape's type; {@code null} only where {@link #takesNull()}
+   * Writes a non-null value of this shape's type.
    */
   void write(Object value, JsonWriter out);
 
   /** Reads a value from JSON that is not {@code null}. */
   Object read(JsonReader in);
 
-  /** Whether {@code null} stands for a value: {@link #ofNull()}. */
+  /**
+   * Returns whether JSON {@code null} is accepted, and decoded as {@link #ofNull()}.
+   */
   default boolean takesNull() {
     return false;
   }
 
-  /** What JSON's {@code null} stands for; asked only where {@link #takesNull()}. */
+  /**
+   * Returns the value for JSON {@code null}. Called only if {@link #takesNull()}.
+   */
   default @Nullable Object ofNull() {
     throw new IllegalStateException("null stands for nothing here");
   }
 
-  /** Whether this value is the one that {@code null} stands for; asked only as above. */
+  /**
+   * Returns whether {@code value} is encoded as JSON {@code null}. Called only if {@link #takesNull()}.
+   */
   default boolean isNull(@Nullable Object value) {
     return value == null;
   }
 
-  /** Whether a missing member stands for a value: {@link #ofAbsent()}. */
+  /**
+   * Returns whether a missing member is accepted, and decoded as {@link #ofAbsent()}.
+   */
   default boolean takesAbsent() {
     return takesNull();
   }
 
-  /** What a missing member stands for; asked only where {@link #takesAbsent()}. */
+  /**
+   * Returns the value for a missing member. Called only if {@link #takesAbsent()}.
+   */
   default @Nullable Object ofAbsent() {
     return ofNull();
   }
 
-  /** Writes a value or {@code null}, or refuses a {@code null} where none may be. */
+  /**
+   * Writes a value, and rejects {@code null} unless the shape accepts it.
+   */
   static void writeElement(Shape shape, @Nullable Object value, JsonWriter out) {
     if (shape.takesNull() && shape.isNull(value)) {
       out.ascii("null");
@@ -54,7 +68,9 @@ interface Shape {
     }
   }
 
-  /** Reads a value or {@code null}, or refuses a {@code null} where none may be. */
+  /**
+   * Reads a value, and rejects {@code null} unless the shape accepts it.
+   */
   static @Nullable Object readElement(Shape shape, JsonReader in) {
     if (!in.nextIsNull()) {
       return shape.read(in);

@@ -26,14 +26,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the shape of a type, all the way down, or says which part has none. The only reflection in
- * the library; used once for each codec.
+ * Derives the {@link Shape} of a type recursively by reflection, or reports the part that is unsupported. It runs once, when a codec is created.
  */
 final class ShapeFinder {
   private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
 
-  /** Records and sealed interfaces already met, so that types may contain themselves. */
-  private final Map<Class<?>, Shape> met = new HashMap<>();
+  /**
+   * The records and sealed interfaces visited so far, which makes recursive types possible.
+   */
+  private final Map<Class<?>, Shape> visited = new HashMap<>();
 
   Shape rootOf(Class<?> type) {
     return ofClass(type, type.getSimpleName());
@@ -97,7 +98,7 @@ final class ShapeFinder {
     if (scalar != null) {
       return scalar;
     }
-    Shape known = met.get(type);
+    Shape known = visited.get(type);
     if (known != null) {
       return known;
     }
@@ -110,7 +111,7 @@ final class ShapeFinder {
       return Variants.EnumShape.of(type);
     } else if (type.isInterface() && type.isSealed() && !generic) {
       Variants.SealedShape shape = new Variants.SealedShape();
-      met.put(type, shape);
+      visited.put(type, shape);
       addVariants(type, shape, path);
       return shape;
     }
@@ -146,7 +147,7 @@ final class ShapeFinder {
     RecordShape shape =
         new RecordShape(
             type, constructor(type, Arrays.stream(declared).map(RecordComponent::getType), path));
-    met.put(type, shape);
+    visited.put(type, shape);
     List<RecordShape.Component> components = new ArrayList<>();
     for (RecordComponent component : declared) {
       String shown = "." + component.getName();
@@ -171,7 +172,7 @@ final class ShapeFinder {
     List<Field> properties = KotlinDataClasses.properties(type);
     RecordShape shape =
         new RecordShape(type, constructor(type, properties.stream().map(Field::getType), path));
-    met.put(type, shape);
+    visited.put(type, shape);
     List<RecordShape.Component> components = new ArrayList<>();
     for (Field property : properties) {
       String shown = "." + property.getName();
@@ -228,7 +229,9 @@ final class ShapeFinder {
     return name == null ? "io.quorate.core" : name;
   }
 
-  /** Any annotation of that name counts: there is one in most libraries, and they mean the same. */
+  /**
+   * Accepts any annotation named {@code Nullable}, because many libraries define an equivalent one.
+   */
   private static boolean isNullable(AnnotatedElement element) {
     return Arrays.stream(element.getAnnotations())
         .anyMatch(a -> a.annotationType().getSimpleName().equals("Nullable"));

@@ -23,14 +23,15 @@ import java.util.regex.Pattern;
  */
 public final class SqlScript {
 
-  /** What may stand for a table name or the beginning of one: safe to paste into SQL. */
+  /**
+   * The table names and prefixes that are safe to concatenate into SQL.
+   */
   private static final Pattern IDENTIFIER = Pattern.compile("[a-z][a-z0-9_]{0,39}");
 
   private static final int CLASHES_MAX = 20;
 
   /**
-   * The name is taken after all, each by way of another catalog: a table or its index (PostgreSQL,
-   * H2 with SQL-standard code), the row type that comes with a table (PostgreSQL).
+   * The SQLSTATEs for a name that already exists: as a table or index (PostgreSQL and H2), or as the row type that PostgreSQL creates with each table.
    */
   private static final Set<String> NAME_TAKEN = Set.of("42P07", "42S01", "42710");
 
@@ -44,9 +45,8 @@ public final class SqlScript {
   private SqlScript() {}
 
   /**
-   * Reads the resource {@code name} beside {@code home}.
-   *
-   * @param values what to put for each <code>${key}</code>
+   * Reads the resource {@code name} from the package of {@code home}.
+   * @param values the replacement for each <code>${key}</code>
    */
   public static SqlScript of(Class<?> home, String name, Map<String, String> values) {
     SqlScript script = new SqlScript();
@@ -84,8 +84,7 @@ public final class SqlScript {
   }
 
   /**
-   * Runs the statements whose objects are missing, so that a complete schema needs no DDL rights.
-   * Two processes may do so at once: a clash over the same new table is tried again.
+   * Runs the statements whose objects are missing, so that a complete schema needs no DDL privileges. Processes may do so concurrently: a statement that loses the race to create an object is retried.
    */
   public void run(Connection connection) throws SQLException {
     run(connection, "");
@@ -139,7 +138,8 @@ public final class SqlScript {
     if (kind == null) {
       query = "select 1 from " + name;
     } else if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
-      // In the schema in which it would be created; or visible, and it could not be created there.
+      // The object counts as existing if it is in the current schema, or if it is on the search
+      // path and the user may not create objects in the current schema.
       query =
           """
           select 1 from pg_class c join pg_namespace n on n.oid = relnamespace

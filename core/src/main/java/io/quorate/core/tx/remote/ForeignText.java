@@ -13,24 +13,32 @@ import java.nio.charset.StandardCharsets;
 @Internal
 public final class ForeignText {
 
-  /** How much of a reason is kept, in characters. */
+  /**
+   * The maximum length of a reason, in characters.
+   */
   public static final int REASON_LENGTH_MAX = 500;
 
   private ForeignText() {}
 
-  /** A reason: {@link #line} of at most {@value #REASON_LENGTH_MAX} characters. */
+  /**
+   * Sanitizes a reason to one {@link #line} of at most {@value #REASON_LENGTH_MAX} characters.
+   */
   public static String reason(String text) {
     return line(text, REASON_LENGTH_MAX);
   }
 
-  /** A reason in UTF-8; malformed bytes are replaced, for it is only read by people. */
+  /**
+   * Decodes and sanitizes a UTF-8 reason. Malformed bytes are replaced, because the text is only displayed.
+   */
   public static String reason(byte[] utf8) {
-    // Four bytes are the most a character takes: what is behind them would be cut off anyway.
+    // A character takes at most four bytes, so any further input would be truncated anyway.
     int bytes = Math.min(utf8.length, 4 * (REASON_LENGTH_MAX + 1));
     return reason(new String(utf8, 0, bytes, StandardCharsets.UTF_8));
   }
 
-  /** What an exception says, as a reason. */
+  /**
+   * Returns an exception's class name and message as a sanitized reason.
+   */
   public static String reason(Throwable thrown) {
     String message = thrown.getMessage();
     String name = thrown.getClass().getSimpleName();

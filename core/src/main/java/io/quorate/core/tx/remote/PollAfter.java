@@ -10,25 +10,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PollAfter {
 
-  /** Used where the participant gives no time, or none that can be parsed. */
+  /**
+   * The delay if the participant specifies none, or an invalid one.
+   */
   public static final Duration DEFAULT = Duration.ofSeconds(1);
 
-  /** The longest; a participant that asks for more gets this. */
+  /**
+   * The maximum delay, to which longer requests are capped.
+   */
   public static final Duration MAX = Duration.ofHours(1);
 
   private PollAfter() {}
 
   /**
-   * The time that decimal digits say, at most {@link #MAX}; {@link #DEFAULT} for anything else. A
-   * date is anything else: it would need a clock that both sides agree on.
-   *
-   * @param unit what one stands for; at least 1 ms
+   * Parses a decimal delay and caps it at {@link #MAX}. Returns {@link #DEFAULT} for any other input, including an HTTP date, which would require synchronized clocks.
+   * @param unit the unit of the number; at least 1 ms
    */
   public static Duration parse(@Nullable String digits, Duration unit) {
     if (digits == null || digits.isEmpty() || !digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
       return DEFAULT;
     }
-    // Nine digits of the smallest unit are eleven days: more is beyond the longest time.
+    // Avoids overflow. Even in milliseconds, ten digits are more than eleven days.
     if (digits.length() > 9) {
       return MAX;
     }

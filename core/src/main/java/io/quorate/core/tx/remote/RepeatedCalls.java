@@ -12,12 +12,16 @@ import java.util.concurrent.ConcurrentHashMap;
  * @hidden
  */
 public final class RepeatedCalls {
-  /** The application's code between a coordinator and a client passes on only the reference. */
+  /**
+   * The repeated calls in flight. The map is static because the application code between a coordinator and a client passes on only the {@link BranchRef}.
+   */
   private static final Map<BranchRef, Integer> RUNNING = new ConcurrentHashMap<>();
 
   private RepeatedCalls() {}
 
-  /** For a coordinator: runs the code of a call that is a repetition. */
+  /**
+   * Runs a call and marks it as a repeat for its duration. Used by coordinators.
+   */
   public static <T> T run(BranchRef ref, Callable<T> call) throws Exception {
     RUNNING.merge(ref, 1, Integer::sum);
     try {
@@ -27,7 +31,9 @@ public final class RepeatedCalls {
     }
   }
 
-  /** For a client, while the call runs. */
+  /**
+   * Returns whether the participant may have received the running call before. Used by clients.
+   */
   public static boolean isRepeated(BranchRef ref) {
     return ref.attempt() > 1 || RUNNING.containsKey(ref);
   }

@@ -63,7 +63,9 @@ public final class TxHeaders {
   public static final List<String> NAMES =
       List.of(ID, BRANCH, PHASE, ATTEMPT, EPOCH, EPOCH_OWNER, STARTED, IDEMPOTENCY_KEY);
 
-  /** Longer than any value that can be right; bounds what a wrong one can cost. */
+  /**
+   * Exceeds the length of every valid value, and bounds the cost of parsing an invalid one.
+   */
   private static final int VALUE_LENGTH_MAX = 512;
 
   private TxHeaders() {}
@@ -76,7 +78,7 @@ public final class TxHeaders {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put(ID, ref.tx().value());
     headers.put(BRANCH, ref.branch());
-    headers.put(PHASE, shown(ref.phase()));
+    headers.put(PHASE, headerValue(ref.phase()));
     headers.put(ATTEMPT, Integer.toString(ref.attempt()));
     headers.put(EPOCH, Long.toString(ref.epoch().number()));
     headers.put(EPOCH_OWNER, ref.epoch().owner());
@@ -94,22 +96,22 @@ public final class TxHeaders {
    */
   public static BranchRef parse(Function<String, List<String>> values)
       throws MalformedHeaderException {
-    TxId tx = checked(ID, one(ID, values), TxId::new);
-    String branch = one(BRANCH, values);
-    Phase phase = phase(one(PHASE, values));
-    long attempt = whole(ATTEMPT, one(ATTEMPT, values));
+    TxId tx = checked(ID, singleValue(ID, values), TxId::new);
+    String branch = singleValue(BRANCH, values);
+    Phase phase = phase(singleValue(PHASE, values));
+    long attempt = parseDigits(ATTEMPT, singleValue(ATTEMPT, values));
     if (attempt < 1 || attempt > Integer.MAX_VALUE) {
       throw new MalformedHeaderException(
           ATTEMPT, attempt + " (expected: 1.." + Integer.MAX_VALUE + ")");
     }
-    long number = whole(EPOCH, one(EPOCH, values));
-    Epoch epoch = checked(EPOCH_OWNER, one(EPOCH_OWNER, values), owner -> new Epoch(owner, number));
-    Instant startedAt = instant(one(STARTED, values));
+    long number = parseDigits(EPOCH, singleValue(EPOCH, values));
+    Epoch epoch = checked(EPOCH_OWNER, singleValue(EPOCH_OWNER, values), owner -> new Epoch(owner, number));
+    Instant startedAt = instant(singleValue(STARTED, values));
     return checked(
         BRANCH, branch, name -> new BranchRef(tx, name, phase, (int) attempt, epoch, startedAt));
   }
 
-  private static String one(String name, Function<String, List<String>> values)
+  private static String singleValue(String name, Function<String, List<String>> values)
       throws MalformedHeaderException {
     List<String> all = values.apply(name);
     if (all.isEmpty()) {
@@ -126,7 +128,7 @@ public final class TxHeaders {
     return value;
   }
 
-  private static String shown(Phase phase) {
+  private static String headerValue(Phase phase) {
     return switch (phase) {
       case TRY -> "try";
       case CONFIRM -> "confirm";
@@ -145,8 +147,10 @@ public final class TxHeaders {
     };
   }
 
-  /** Digits only: {@link Long#parseLong} also takes a plus sign and the digits of other scripts. */
-  private static long whole(String name, String value) throws MalformedHeaderException {
+  /**
+   * Parses ASCII digits only. {@link Long#parseLong} would also accept a sign and non-ASCII digits.
+   */
+  private static long parseDigits(String name, String value) throws MalformedHeaderException {
     boolean digits = !value.isEmpty() && value.chars().allMatch(c -> c >= '0' && c <= '9');
     try {
       if (digits) {

@@ -6,8 +6,7 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks PostgreSQL's JDBC driver, without depending on it.
- *
+ * Accesses PostgreSQL's JDBC driver by reflection, to avoid a dependency on it.
  * @hidden
  */
 @Internal
@@ -24,7 +23,9 @@ public final class PostgresDriver {
     }
   }
 
-  /** The driver's own connection behind those of pools; {@code null} with another driver. */
+  /**
+   * Unwraps a pooled connection to the driver's own, or returns {@code null} for another driver.
+   */
   public static @Nullable Object physical(Connection connection) {
     try {
       return CONNECTION == null ? null : connection.unwrap(CONNECTION);
@@ -34,8 +35,7 @@ public final class PostgresDriver {
   }
 
   /**
-   * The process id that the driver was told when it connected; 0 if it is not known. It equals
-   * {@code pg_backend_pid()} if the session stays the same: a transaction pooler makes one up.
+   * Returns the backend process ID that the driver received when it connected, or 0 if it is unknown. On a direct connection it equals {@code pg_backend_pid()}; a transaction pooler reports a synthetic one.
    */
   public static int processId(Connection connection) {
     Object physical = physical(connection);

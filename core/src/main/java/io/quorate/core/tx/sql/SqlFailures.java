@@ -21,13 +21,17 @@ public enum SqlFailures {
    * unless it was COMMIT.
    */
   CONNECTION,
-  /** Another transaction was in the way (deadlock, serialization): try again at once. */
+  /**
+   * A deadlock or serialization failure, which can be retried immediately.
+   */
   CONTENTION,
   /** Another transaction held a lock on a row for longer than the lock timeout. */
   BLOCKED,
   /** A key exists already. */
   DUPLICATE,
-  /** Anything else: trying again will not help by itself. */
+  /**
+   * Any other failure, which a retry alone does not fix.
+   */
   OTHER;
 
   /** The SQLSTATE of a write to a standby, or to a server that was demoted. */
@@ -36,10 +40,14 @@ public enum SqlFailures {
   /** H2: connection broken, database closed, object closed, called at shutdown. */
   private static final Set<Integer> H2_CONNECTION = Set.of(90067, 90098, 90007, 90121);
 
-  /** Row changed by another transaction: H2; deadlock and changed since the snapshot: MariaDB. */
+  /**
+   * Concurrent update (H2), deadlock (InnoDB), and row changed since the snapshot (MariaDB).
+   */
   private static final Set<Integer> CONTENTION_CODES = Set.of(90131, 1213, 1020);
 
-  /** Lock timeout: H2, InnoDB; a failed NOWAIT: MySQL. */
+  /**
+   * Lock timeout (H2 and InnoDB), and a failed NOWAIT (MySQL).
+   */
   private static final Set<Integer> BLOCKED_CODES = Set.of(50200, 1205, 3572);
 
   private static final int MARIADB_DUPLICATE = 1062;
@@ -56,7 +64,9 @@ public enum SqlFailures {
             && String.valueOf(failure.getMessage()).contains("read-only"));
   }
 
-  /** What {@code failure} says; the first definite answer among it, its causes and successors. */
+  /**
+   * Classifies a failure by the first recognized exception among itself, its causes and its chained exceptions.
+   */
   public static SqlFailures of(SQLException failure) {
     for (Throwable each : failure) {
       for (int depth = 0; each != null && depth < 8; depth++, each = each.getCause()) {
@@ -69,8 +79,7 @@ public enum SqlFailures {
   }
 
   /**
-   * Whether an exception thrown by COMMIT proves that the transaction was rolled back: the server
-   * answered with a refusal. Anything else leaves it unknown.
+   * Returns whether an exception from COMMIT proves that the server rolled the transaction back. After any other exception, the outcome is unknown.
    */
   public static boolean commitWasRefused(SQLException failure) {
     @Nullable String state = failure.getSQLState();
@@ -81,8 +90,7 @@ public enum SqlFailures {
   }
 
   /**
-   * Closes a connection that cannot write under its pool, which would keep it; returns whether it
-   * did.
+   * Evicts a connection to a read-only server, which its pool would otherwise keep reusing. Returns whether {@code failure} was a read-only error.
    */
   public static boolean evictIfReadOnly(Connection connection, SQLException failure) {
     if (!isReadOnly(failure)) {

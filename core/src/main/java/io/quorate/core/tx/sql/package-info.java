@@ -1,4 +1,6 @@
-/** What failures of databases mean, for logs, barriers and coordinators. */
+/**
+ * Classification of database failures, shared by logs, barriers and coordinators.
+ */
 @NullMarked
 package io.quorate.core.tx.sql;
 

@@ -21,7 +21,7 @@ final class ArgumentsTest {
         "--seed=-7 show --json=true x",
         "--seed 1 --json --seed -7 -- show x"
       })
-  void options_take_both_forms_and_stand_anywhere(String line) {
+  void options_accept_both_forms_in_any_position(String line) {
     Arguments parsed = parse(line);
     assertThat(parsed.expect("command", "NAME")).containsExactly("show", "x");
     assertThat(parsed.number("--seed", -9, 9)).isEqualTo(-7);
@@ -55,7 +55,7 @@ final class ArgumentsTest {
           show                     | NAME: missing (expected: a value)
           show x y                 | y: unexpected argument
           """)
-  void a_mistake_is_named_with_its_rule(String line, String message) {
+  void an_error_names_the_argument_and_the_rule(String line, String message) {
     assertThatThrownBy(
             () -> {
               Arguments parsed = parse(line).eachOnce();

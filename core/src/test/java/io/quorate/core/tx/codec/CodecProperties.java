@@ -15,12 +15,14 @@ import java.util.Random;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** What holds for all values and for all bytes. A failure names the seed that repeats it. */
+/**
+ * Property tests with random values and bytes. A failure reports the seed that reproduces it.
+ */
 class CodecProperties {
   private static final int SEEDS = 3_000;
 
   @Test
-  void every_value_comes_back_equal() {
+  void every_value_round_trips() {
     Codec<Holders> holders = Codec.of(Holders.class);
     Codec<Scalars> scalars = Codec.of(Scalars.class);
     Codec<Times> times = Codec.of(Times.class);
@@ -29,16 +31,16 @@ class CodecProperties {
     Codec<String> strings = Codec.string();
     for (long seed = 0; seed < SEEDS; seed++) {
       Values values = new Values(seed);
-      comesBack(seed, holders, values.holders());
-      comesBack(seed, scalars, values.scalars());
-      comesBack(seed, times, values.times());
-      comesBack(seed, trees, values.tree(5));
-      comesBack(seed, blobs, values.blob());
-      comesBack(seed, strings, values.text());
+      assertRoundTrips(seed, holders, values.holders());
+      assertRoundTrips(seed, scalars, values.scalars());
+      assertRoundTrips(seed, times, values.times());
+      assertRoundTrips(seed, trees, values.tree(5));
+      assertRoundTrips(seed, blobs, values.blob());
+      assertRoundTrips(seed, strings, values.text());
     }
   }
 
-  private static <T> void comesBack(long seed, Codec<T> codec, T value) {
+  private static <T> void assertRoundTrips(long seed, Codec<T> codec, T value) {
     byte[] bytes = codec.encode(value);
     T read = codec.decode(bytes);
     assertThat(read).as("seed %d, %s", seed, new String(bytes, UTF_8)).isEqualTo(value);
@@ -46,20 +48,20 @@ class CodecProperties {
   }
 
   @Test
-  void random_bytes_are_read_or_refused_by_the_typed_error() {
+  void random_bytes_decode_or_throw_payload_exception() {
     List<Codec<?>> codecs = codecs();
     for (long seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed);
       byte[] bytes = new byte[random.nextInt(40)];
       random.nextBytes(bytes);
       for (Codec<?> codec : codecs) {
-        readOrRefused(seed, codec, bytes);
+        assertDecodedOrRejected(seed, codec, bytes);
       }
     }
   }
 
   @Test
-  void texts_of_json_pieces_are_read_or_refused_by_the_typed_error() {
+  void random_json_tokens_decode_or_throw_payload_exception() {
     String[] pieces = {
       "{", "}", "[", "]", ",", ":", "\"", "\"name\"", "\"Card\"", "\"children\"", "null", "true",
       "1", "-", "1e9", "1E-2147483649", ".5", "\\u", "d800", "\\ud800", "\\\"", " ", "\u0000", "é"
@@ -72,13 +74,13 @@ class CodecProperties {
         text.append(pieces[random.nextInt(pieces.length)]);
       }
       for (Codec<?> codec : codecs) {
-        readOrRefused(seed, codec, text.toString().getBytes(UTF_8));
+        assertDecodedOrRejected(seed, codec, text.toString().getBytes(UTF_8));
       }
     }
   }
 
   @Test
-  void damaged_bytes_are_read_or_refused_by_the_typed_error() {
+  void corrupted_bytes_decode_or_throw_payload_exception() {
     Map<Codec<?>, Function<Values, Object>> drawn =
         Map.of(
             Codec.of(Holders.class), Values::holders,
@@ -90,8 +92,8 @@ class CodecProperties {
             byte[] bytes = encoded(codec, draw.apply(new Values(seed)));
             Random random = new Random(seed);
             bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
-            readOrRefused(seed, codec, bytes);
-            readOrRefused(
+            assertDecodedOrRejected(seed, codec, bytes);
+            assertDecodedOrRejected(
                 seed, codec, java.util.Arrays.copyOf(bytes, random.nextInt(bytes.length)));
           }
         });
@@ -116,7 +118,7 @@ class CodecProperties {
         Codec.nothing());
   }
 
-  private static void readOrRefused(long seed, Codec<?> codec, byte[] bytes) {
+  private static void assertDecodedOrRejected(long seed, Codec<?> codec, byte[] bytes) {
     try {
       codec.decode(bytes);
     } catch (PayloadException refused) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class CodecTest {
 
   @Test
-  void built_in_codecs_write_what_a_person_can_read() {
+  void built_in_encodings_are_human_readable() {
     assertThat(Codec.string().encode("漢\n")).isEqualTo("漢\n".getBytes(UTF_8));
     assertThat(Codec.longs().encode(Long.MIN_VALUE)).asString().isEqualTo("-9223372036854775808");
     assertThat(Codec.integers().encode(7)).asString().isEqualTo("7");
@@ -27,7 +27,7 @@ class CodecTest {
   }
 
   @Test
-  void a_class_finds_its_built_in_codec() {
+  void built_in_codecs_are_selected_by_class() {
     assertThat(Codec.of(String.class)).isSameAs(Codec.string());
     assertThat(Codec.of(Long.class)).isSameAs(Codec.longs()).isSameAs(Codec.of(long.class));
     assertThat(Codec.of(Integer.class)).isSameAs(Codec.integers()).isSameAs(Codec.of(int.class));
@@ -41,8 +41,8 @@ class CodecTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // null is what is refused
-  void what_is_not_of_the_type_is_refused() {
+  @SuppressWarnings("NullAway") // tests that null is rejected
+  void input_that_is_invalid_for_the_type_is_rejected() {
     refused(Codec.string(), new byte[] {(byte) 0xFF});
     refused(Codec.longs(), new byte[0]);
     refused(Codec.longs(), "1.0".getBytes(UTF_8));
@@ -57,7 +57,7 @@ class CodecTest {
   }
 
   @Test
-  void bytes_are_copied_so_that_what_was_stored_cannot_change() {
+  void byte_arrays_are_copied_defensively() {
     byte[] value = {1, 2};
     byte[] stored = Codec.bytes().encode(value);
     byte[] read = Codec.bytes().decode(stored);
@@ -68,7 +68,7 @@ class CodecTest {
   }
 
   @Test
-  void every_codec_keeps_room_for_a_log_record() {
+  void every_codec_limits_payloads_to_fit_a_log_record() {
     assertThat(Codec.BYTES_MAX).isEqualTo(LogRecord.BODY_BYTES_MAX - 65_536);
     byte[] longest = new byte[Codec.BYTES_MAX];
     byte[] longer = new byte[Codec.BYTES_MAX + 1];
@@ -80,20 +80,20 @@ class CodecTest {
   }
 
   @Test
-  void json_stops_where_the_limit_is_passed_and_not_after_all_is_in_memory() {
-    // Two quotes are what is left.
+  void json_encoding_stops_as_soon_as_the_size_limit_is_exceeded() {
+    // Leaves two bytes for the quotes.
     String fits = "y".repeat(Codec.BYTES_MAX - 2);
     assertThat(Codec.json(String.class).encode(fits)).hasSize(Codec.BYTES_MAX);
-    passes("String", () -> Codec.json(String.class).encode(fits + "y"));
+    assertExceedsLimitAt("String", () -> Codec.json(String.class).encode(fits + "y"));
     Blob blob = new Blob(new byte[Codec.BYTES_MAX]);
-    passes("Blob.bytes", () -> Codec.of(Blob.class).encode(blob));
+    assertExceedsLimitAt("Blob.bytes", () -> Codec.of(Blob.class).encode(blob));
     record Bag(Set<String> set) {}
     String half = "x".repeat(Codec.BYTES_MAX / 2);
     Bag bag = new Bag(Set.of("a" + half, "b" + half, "c" + half));
-    passes("Bag.set[1]", () -> Codec.of(Bag.class).encode(bag));
+    assertExceedsLimitAt("Bag.set[1]", () -> Codec.of(Bag.class).encode(bag));
   }
 
-  private static void passes(String path, Runnable run) {
+  private static void assertExceedsLimitAt(String path, Runnable run) {
     assertThatExceptionOfType(PayloadException.class)
         .isThrownBy(run::run)
         .withMessageStartingWith("%s: the payload exceeds %d bytes", path, Codec.BYTES_MAX);
@@ -106,8 +106,8 @@ class CodecTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // null is what is refused
-  void a_codec_of_the_callers_own_throws_only_the_typed_error() {
+  @SuppressWarnings("NullAway") // tests that null is rejected
+  void a_custom_codec_throws_only_payload_exception() {
     IOException cause = new IOException("broken");
     Codec<String> broken =
         Codec.of(
@@ -136,7 +136,7 @@ class CodecTest {
   }
 
   @Test
-  void an_interrupt_within_a_codec_is_kept() {
+  void an_interrupted_codec_preserves_the_interrupt_status() {
     Codec<String> interrupted =
         Codec.of(
             "own",

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** RFC 8259, read strictly. {@code Empty} skips every member, so all of the grammar passes it. */
+/**
+ * Tests strict parsing of RFC 8259. {@code Empty} skips every member, so it accepts any valid object.
+ */
 class JsonGrammarTest {
   private final Codec<Empty> skipping = Codec.of(Empty.class);
 
@@ -123,7 +125,7 @@ class JsonGrammarTest {
   }
 
   @Test
-  void errors_say_where_and_what() {
+  void errors_report_the_location_and_the_expected_token() {
     assertThatExceptionOfType(PayloadException.class)
         .isThrownBy(() -> skipping.decode("{\"a\":[{\"b\":tru}]}".getBytes(UTF_8)))
         .withMessage("Empty[\"a\"][0][\"b\"]: a literal at character 11 (expected: true)");
@@ -157,7 +159,7 @@ class JsonGrammarTest {
   }
 
   @Test
-  void numbers_are_bounded_so_that_none_costs_more_than_it_is_worth() {
+  void the_length_of_numbers_is_limited() {
     Codec<BigDecimal> decimals = Codec.json(BigDecimal.class);
     String digits = "9".repeat(1000);
     assertThat(decimals.decode(digits.getBytes(UTF_8))).isEqualTo(new BigDecimal(digits));

@@ -53,7 +53,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void variants_are_told_apart_by_simple_name() {
+  void variants_are_tagged_with_their_simple_name() {
     Codec<Payment> payments = Codec.of(Payment.class);
     assertThat(text(payments, new Invoice(Duration.ofDays(30))))
         .isEqualTo("{\"Invoice\":{\"due\":\"PT720H\"}}");
@@ -62,7 +62,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void sets_and_maps_are_written_in_one_order() {
+  void sets_and_maps_are_written_in_sorted_order() {
     record Bag(Set<String> set, Map<String, Integer> map) {}
     Codec<Bag> bags = Codec.of(Bag.class);
     Map<String, Integer> map = new LinkedHashMap<>();
@@ -98,7 +98,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void null_is_taken_only_where_a_component_may_be_empty() {
+  void null_is_accepted_only_for_optional_components() {
     String rest = "\"payment\":{\"Prepaid\":\"VOUCHER\"}}";
     assertThat(read(orders, "{\"id\":\"o\",\"note\":null,\"coupon\":null," + rest))
         .isEqualTo(new Order("o", List.of(), Optional.empty(), null, Prepaid.VOUCHER));
@@ -121,8 +121,8 @@ class RecordCodecTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // null is what is refused
-  void what_does_not_fit_is_refused_before_anything_is_written() {
+  @SuppressWarnings("NullAway") // tests that null is rejected
+  void encoding_rejects_nulls_and_lone_surrogates() {
     cannotWrite(
         orders,
         new Order(null, List.of(), Optional.empty(), null, new Card("1")),
@@ -174,7 +174,7 @@ class RecordCodecTest {
     "decimal, 1e99999999999",
     "decimal, '\"1\"'"
   })
-  void numbers_and_texts_that_do_not_fit_are_refused(String component, String json) {
+  void scalars_of_the_wrong_type_or_range_are_rejected(String component, String json) {
     String good =
         "{\"bool\":true,\"tiny\":1,\"small\":1,\"medium\":1,\"large\":1,\"single\":1,\"twice\":1,"
             + "\"letter\":\"x\",\"boxed\":1,\"whole\":1,\"decimal\":1,\"text\":\"\"}";
@@ -196,13 +196,13 @@ class RecordCodecTest {
     "uuid, 1-1-1-1-1",
     "uuid, 0123456789abcdef0123456789abcdef"
   })
-  void times_and_ids_that_do_not_fit_are_refused(String component, String text) {
+  void malformed_times_and_uuids_are_rejected(String component, String text) {
     String json = "{\"%s\":\"%s\"}".formatted(component, text);
     refused(Codec.of(Payloads.Times.class), json, "Times." + component + ": " + text);
   }
 
   @Test
-  void unknown_variants_and_constants_are_refused_with_those_known() {
+  void unknown_variants_and_constants_are_rejected_with_the_valid_names() {
     Codec<Payment> payments = Codec.of(Payment.class);
     refused(
         payments,
@@ -218,7 +218,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void a_set_element_twice_is_refused() {
+  void a_duplicate_set_element_is_rejected() {
     record Tags(Set<String> tags) {}
     refused(
         Codec.of(Tags.class),
@@ -230,7 +230,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void a_constructor_that_refuses_is_a_payload_error_with_its_reason() {
+  void a_constructor_exception_is_wrapped_in_a_payload_exception() {
     record Pair(List<Positive> both) {}
     assertThatExceptionOfType(PayloadException.class)
         .isThrownBy(() -> read(Codec.of(Pair.class), "{\"both\":[{\"value\":1},{\"value\":0}]}"))
@@ -240,8 +240,8 @@ class RecordCodecTest {
   }
 
   @Test
-  @SuppressWarnings({"unchecked", "rawtypes"}) // the point is a value that lies about its type
-  void a_value_that_lies_about_its_type_is_a_payload_error() {
+  @SuppressWarnings({"unchecked", "rawtypes"}) // deliberate heap pollution
+  void a_value_of_the_wrong_runtime_type_causes_a_payload_exception() {
     record Names(List<String> names, Map<String, String> map) {}
     Codec<Names> names = Codec.of(Names.class);
     cannotWrite(
@@ -257,7 +257,7 @@ class RecordCodecTest {
   }
 
   @Test
-  void an_error_of_the_type_itself_is_reported_like_an_exception() {
+  void an_error_from_an_accessor_is_wrapped_in_a_payload_exception() {
     record Broken(String s) {
       @Override
       public String s() {
@@ -271,14 +271,14 @@ class RecordCodecTest {
   }
 
   @Test
-  void what_is_read_cannot_be_changed() {
+  void decoded_collections_are_unmodifiable() {
     Holders read = read(Codec.of(Holders.class), "{\"payments\":[null]}");
     assertThat(read.payments()).containsExactly((Payment) null).isUnmodifiable();
     assertThat(read.set()).isUnmodifiable();
   }
 
   @Test
-  void an_int_becomes_a_long_and_a_whole_number_a_decimal() {
+  void numeric_components_can_be_widened() {
     record Before(int n, long d) {}
     record After(long n, BigDecimal d, @Nullable String note, List<String> tags) {}
     byte[] old = Codec.of(Before.class).encode(new Before(7, 5));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The whole type is checked when the codec is made: no value is needed to see that one is wrong.
+ * Tests that an unsupported type is rejected when its codec is created, before any value is encoded.
  */
 class UnsupportedPayloadTest {
 
@@ -104,7 +104,7 @@ class UnsupportedPayloadTest {
   record Tip(String s) implements Left, Right {}
 
   @Test
-  void a_sealed_interface_permits_records_with_names_of_their_own() {
+  void variants_must_be_records_or_enums_with_unique_names() {
     unsupported(Open.class, "Loose (a sealed interface may permit records and enums)");
     unsupported(Clash.class, "another variant has the name Fault: rename one");
     Codec<Diamond> diamonds = Codec.of(Diamond.class);
@@ -112,7 +112,7 @@ class UnsupportedPayloadTest {
   }
 
   @Test
-  void a_record_in_a_closed_module_is_refused_and_in_an_open_one_stored(@TempDir Path dir)
+  void a_non_public_record_is_supported_only_if_its_module_opens_the_package(@TempDir Path dir)
       throws Exception {
     Class<?> closed = compiledInModule(dir.resolve("a"), "module app {}");
     assertThatExceptionOfType(UnsupportedPayloadException.class)

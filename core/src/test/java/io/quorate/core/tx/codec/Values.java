@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Draws values, with a liking for the ends of their ranges. The same seed draws the same values.
+ * Generates random values from a seed, biased towards boundary cases.
  */
 final class Values {
   private static final long[] LONGS = {
@@ -53,7 +53,7 @@ final class Values {
   Holders holders() {
     return new Holders(
         set(this::text),
-        map(() -> list(() -> optional(this::large))),
+        map(() -> list(() -> optional(this::nextLong))),
         listWithNulls(this::payment),
         optional(this::scalars),
         random.nextBoolean() ? null : times(),
@@ -63,31 +63,31 @@ final class Values {
   Scalars scalars() {
     return new Scalars(
         random.nextBoolean(),
-        (byte) large(),
-        (short) large(),
-        (int) large(),
-        large(),
-        single(),
-        twice(),
+        (byte) nextLong(),
+        (short) nextLong(),
+        (int) nextLong(),
+        nextLong(),
+        nextFloat(),
+        nextDouble(),
         letter(),
-        (int) large(),
-        whole(),
-        new BigDecimal(whole(), (int) (random.nextInt(4) == 0 ? large() : random.nextInt(40) - 20)),
+        (int) nextLong(),
+        nextBigInteger(),
+        new BigDecimal(nextBigInteger(), (int) (random.nextInt(4) == 0 ? nextLong() : random.nextInt(40) - 20)),
         text());
   }
 
   Times times() {
     return new Times(
         instant(),
-        Duration.ofSeconds(random.nextInt(3) == 0 ? large() : random.nextInt(100_000), nanos()),
+        Duration.ofSeconds(random.nextInt(3) == 0 ? nextLong() : random.nextInt(100_000), nanos()),
         date(),
-        LocalTime.ofNanoOfDay(Math.floorMod(large(), 86_400_000_000_000L)),
+        LocalTime.ofNanoOfDay(Math.floorMod(nextLong(), 86_400_000_000_000L)),
         LocalDateTime.of(
-            date(), LocalTime.ofNanoOfDay(Math.floorMod(large(), 86_400_000_000_000L))),
+            date(), LocalTime.ofNanoOfDay(Math.floorMod(nextLong(), 86_400_000_000_000L))),
         OffsetDateTime.of(
             LocalDate.ofEpochDay(random.nextInt(40_000)).atTime(1, 2, 3, nanos()),
             ZoneOffset.ofTotalSeconds(random.nextInt(36 * 3600 + 1) - 18 * 3600)),
-        new UUID(large(), large()));
+        new UUID(nextLong(), nextLong()));
   }
 
   Tree tree(int depth) {
@@ -109,7 +109,7 @@ final class Values {
     return new Blob(bytes);
   }
 
-  long large() {
+  long nextLong() {
     return random.nextBoolean() ? LONGS[random.nextInt(LONGS.length)] : random.nextLong();
   }
 
@@ -130,19 +130,19 @@ final class Values {
     return Character.isSurrogate(c) ? 'ß' : c;
   }
 
-  private float single() {
+  private float nextFloat() {
     float drawn = Float.intBitsToFloat(random.nextInt());
     return Float.isFinite(drawn) ? drawn : -0.0f;
   }
 
-  private double twice() {
+  private double nextDouble() {
     double drawn = Double.longBitsToDouble(random.nextLong());
     return random.nextBoolean() && Double.isFinite(drawn)
         ? drawn
         : DOUBLES[random.nextInt(DOUBLES.length)];
   }
 
-  private BigInteger whole() {
+  private BigInteger nextBigInteger() {
     BigInteger drawn = new BigInteger(random.nextInt(200), random);
     return random.nextBoolean() ? drawn : drawn.negate();
   }

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 class ForeignTextTest {
 
   @Test
-  void it_is_one_line_without_control_characters() {
+  void control_characters_and_line_breaks_become_spaces() {
     assertThat(ForeignText.reason("\u001b[31mout\r\nof\u2028stock\u0000 "))
         .isEqualTo("[31mout  of stock");
   }
 
   @Test
-  void it_is_bounded_and_never_ends_in_half_a_character() {
+  void long_text_is_truncated_to_valid_unicode() {
     assertThat(ForeignText.line("abcdef", 6)).isEqualTo("abcdef");
     assertThat(ForeignText.line("abcdefg", 6)).isEqualTo("abcde…");
     assertThat(ForeignText.line("abcd😀efg", 6)).isEqualTo("abcd?…");
@@ -25,7 +25,7 @@ class ForeignTextTest {
   }
 
   @Test
-  void an_exception_says_what_it_is() {
+  void an_exception_is_described_by_its_class_and_message() {
     assertThat(ForeignText.reason(new IOException("reset"))).isEqualTo("IOException: reset");
     assertThat(ForeignText.reason(new IOException())).isEqualTo("IOException");
   }

@@ -7,7 +7,9 @@ import io.quorate.core.tx.TxId;
 import java.time.Instant;
 import java.util.Random;
 
-/** Branches to call. */
+/**
+ * Branch references for tests.
+ */
 public final class Refs {
   private Refs() {}
 
@@ -21,7 +23,9 @@ public final class Refs {
         Instant.parse("2026-01-31T12:00:00.000000001Z"));
   }
 
-  /** A branch with values from all of their ranges; the same seed draws the same. */
+  /**
+   * Returns a random branch reference, determined by the seed.
+   */
   static BranchRef drawn(long seed) {
     Random random = new Random(seed);
     Instant[] instants = {

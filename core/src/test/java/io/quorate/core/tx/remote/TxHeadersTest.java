@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TxHeadersTest {
 
   @Test
-  void a_branch_is_eight_headers() {
+  void a_branch_is_rendered_as_eight_headers() {
     assertThat(TxHeaders.render(Refs.ref(Phase.CONFIRM)))
         .containsExactly(
             Map.entry("Tx-Id", "order/1%?"),
@@ -37,7 +37,7 @@ class TxHeadersTest {
   }
 
   @Test
-  void every_branch_comes_back_equal() throws Exception {
+  void every_branch_round_trips() throws Exception {
     for (long seed = 0; seed < 2_000; seed++) {
       BranchRef ref = Refs.drawn(seed);
       assertThat(parsed(TxHeaders.render(ref))).as("seed %d", seed).isEqualTo(ref);
@@ -45,7 +45,7 @@ class TxHeadersTest {
   }
 
   @Test
-  void damaged_headers_are_read_or_refused_by_the_typed_error() {
+  void corrupted_headers_parse_or_throw_malformed_header_exception() {
     String[] values = {"", " ", "\u0000", "-1", "+1", "\u0661", "9".repeat(30), "try ", "é", "TRY"};
     int refused = 0;
     for (long seed = 0; seed < 2_000; seed++) {
@@ -75,7 +75,7 @@ class TxHeadersTest {
         "Tx-Epoch-Owner",
         "Tx-Started"
       })
-  void a_header_that_is_missing_or_there_twice_is_named(String name) {
+  void a_missing_or_repeated_header_is_named_in_the_error(String name) {
     Map<String, String> headers = new LinkedHashMap<>(TxHeaders.render(Refs.ref(Phase.TRY)));
     headers.remove(name);
     refused(headers, name + ": missing");
@@ -108,7 +108,7 @@ class TxHeadersTest {
         "Tx-Started | 1769860800 | (expected: an ISO 8601 instant",
         "Tx-Started | 2026-02-30T00:00:00Z | (expected: an ISO 8601 instant",
       })
-  void a_header_that_breaks_its_rule_is_named_with_the_rule(
+  void an_invalid_header_is_reported_with_the_expected_format(
       String name, String value, String message) {
     Map<String, String> headers = new LinkedHashMap<>(TxHeaders.render(Refs.ref(Phase.TRY)));
     headers.put(name, value);
@@ -117,7 +117,7 @@ class TxHeadersTest {
   }
 
   @Test
-  void a_value_far_too_long_is_not_even_looked_at() {
+  void an_oversized_value_is_rejected_before_parsing() {
     Map<String, String> headers = new LinkedHashMap<>(TxHeaders.render(Refs.ref(Phase.TRY)));
     headers.put("Tx-Epoch", "0".repeat(513));
     refused(headers, "Tx-Epoch: 513 characters (expected: <= 512)");

@@ -15,7 +15,9 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** One append as bytes; the table is in the package's description. */
+/**
+ * Encodes and decodes one append. The package documentation specifies the format.
+ */
 final class AppendCodec {
   static final int VERSION = 1;
 
@@ -28,19 +30,22 @@ final class AppendCodec {
   private static final int HAS_DUE = 2;
   private static final int HAS_LOCKS = 4;
 
-  /** The sign bit of the sequence, which is never negative. */
-  private static final long OF_ENDED = 1L << 31;
+  /**
+   * Marks a CARRY record of a finished transaction. It uses the sign bit of the sequence number, which is never negative.
+   */
+  private static final long ENDED_FLAG = 1L << 31;
 
   private AppendCodec() {}
 
   /**
-   * What an append says before its records.
-   *
-   * @param end where the append ends in the buffer it was read from
+   * The header that precedes the records of an append.
+   * @param end the offset at which the append ends in the buffer it was read from
    */
   record Head(TxId tx, int firstSeq, long epoch, Instant time, int end) {}
 
-  /** The records of one transaction, in sequence; {@link #stamp} is still to come. */
+  /**
+   * Encodes consecutive records of one transaction. The caller sets the timestamp later, with {@link #stamp}.
+   */
   static byte[] encode(long epoch, List<LogRecord> records) {
     long bytes = bytes(records);
     if (bytes > Integer.MAX_VALUE) {
@@ -92,34 +97,44 @@ final class AppendCodec {
     out.put(next.body());
   }
 
-  /** Sets the time of an encoded append: it is known only once the append has its place. */
+  /**
+   * Sets the timestamp of an encoded append. The clock is read under the transaction's lock, after encoding.
+   */
   static void stamp(byte[] append, Instant time) {
     ByteBuffer.wrap(append)
         .putLong(TIME_AT, time.getEpochSecond())
         .putInt(TIME_AT + Long.BYTES, time.getNano());
   }
 
-  /** What {@link #stamp} has set. */
+  /**
+   * Returns the timestamp that {@link #stamp} has set.
+   */
   static Instant time(byte[] append) {
     ByteBuffer in = ByteBuffer.wrap(append);
     return Instant.ofEpochSecond(in.getLong(TIME_AT), in.getInt(TIME_AT + Long.BYTES));
   }
 
-  /** The second header word of an append. */
+  /**
+   * Returns the second WAL header word of an append: the ID's checksum and the first sequence number.
+   */
   static long word(TxId tx, int firstSeq) {
     CRC32C crc = new CRC32C();
     crc.update(tx.value().getBytes(US_ASCII));
     return crc.getValue() << Integer.SIZE | firstSeq;
   }
 
-  /** The second header word of a carried piece: also says whether its transaction has ended. */
+  /**
+   * Returns the second WAL header word of a CARRY record, which also flags a finished transaction.
+   */
   static long carriedWord(TxId tx, int firstSeq, boolean ended) {
-    return word(tx, firstSeq) | (ended ? OF_ENDED : 0);
+    return word(tx, firstSeq) | (ended ? ENDED_FLAG : 0);
   }
 
-  /** Whether the transaction had ended, of which a piece with this second word was carried. */
-  static boolean isOfEnded(long word) {
-    return (word & OF_ENDED) != 0;
+  /**
+   * Returns whether the second header word of a CARRY record flags its transaction as finished.
+   */
+  static boolean hasEndedFlag(long word) {
+    return (word & ENDED_FLAG) != 0;
   }
 
   /** The format version of the append at the buffer's position. */
@@ -127,7 +142,9 @@ final class AppendCodec {
     return in.get(in.position() + VERSION_AT) & 0xFF;
   }
 
-  /** Reads what comes before the records, and leaves the position there. */
+  /**
+   * Reads the header of an append, and leaves the buffer positioned at the first record.
+   */
   static Head head(ByteBuffer in) {
     int start = in.position();
     int length = in.getInt();
@@ -143,7 +160,9 @@ final class AppendCodec {
     return new Head(new TxId(new String(id, US_ASCII)), firstSeq, epoch, time, start + length);
   }
 
-  /** Reads the records of the append that {@code head} began, and leaves the position behind it. */
+  /**
+   * Reads the records that follow {@code head}, and leaves the buffer positioned after the append.
+   */
   static void records(ByteBuffer in, Head head, Consumer<LogRecord> out) {
     int seq = head.firstSeq();
     while (in.position() < head.end()) {

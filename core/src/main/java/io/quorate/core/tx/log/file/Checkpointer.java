@@ -15,23 +15,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the write-ahead log short. Once more than {@link FileLogConfig#checkpointBytes} of it are
- * no longer needed, it writes again what is still needed from the older half, waits until that is
- * durable, and deletes the older half.
- *
- * <p>With {@code K} bytes of transactions remembered and {@code T = checkpointBytes}, it starts at
- * a length of {@code T + 2K}: what is rewritten, at most {@code K}, is always less than the {@code
- * T/2 + K} deleted, so it ends, and no byte is written more than twice per lap.
- *
- * <p>A crash at any point leaves the older half, or a carried copy of all that was needed of it.
+ * Compacts the write-ahead log. Once it holds more than {@link FileLogConfig#checkpointBytes} of obsolete data, a checkpoint copies the transactions that still have records in the older half to the end of the log, as CARRY records, and then deletes the older half.
+ * 
+ * <p>With {@code K} bytes of transactions in memory and {@code T = checkpointBytes}, a checkpoint starts at a log length of {@code T + 2K}. It rewrites at most {@code K} bytes and deletes about {@code T/2 + K}, so the log shrinks and write amplification is bounded.
+ * 
+ * <p>The invariant is that every transaction in memory can be rebuilt from the log at any moment. Segments are therefore deleted only after the copies are durable. A crash during a checkpoint leaves the originals, the copies or both, and replay ignores duplicates.
  */
 final class Checkpointer {
   private static final Logger LOGGER = LoggerFactory.getLogger(Checkpointer.class);
 
-  /** So much is carried before waiting for the disk: no append waits behind more than this. */
+  /**
+   * The number of bytes copied between waits for an fsync, which bounds the delay for concurrent appends.
+   */
   private static final int STRIDE_BYTES = 1 << 20;
 
-  private static final Duration RELIEF_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(1);
 
   private final Journal journal;
   private final Table table;
@@ -40,16 +38,18 @@ final class Checkpointer {
   private final FileLogConfig config;
   private final Executor background;
   private final int strideBytes;
-  private final AtomicBoolean asked = new AtomicBoolean();
+  private final AtomicBoolean scheduled = new AtomicBoolean();
   private final ReentrantLock working = new ReentrantLock();
   private final AtomicLong checkpoints = new AtomicLong();
   private final AtomicLong carriedBytes = new AtomicLong();
 
-  /** One has failed: no other before the log has reached this position. */
+  /**
+   * After a failed checkpoint, the position that the log must reach before the next attempt.
+   */
   private volatile long notBefore;
 
-  private final AtomicReference<Instant> relieved = new AtomicReference<>(Instant.MIN);
-  private volatile boolean roomWanted;
+  private final AtomicReference<Instant> lastReclaim = new AtomicReference<>(Instant.MIN);
+  private volatile boolean reclaimRequested;
   private volatile boolean stopped;
 
   Checkpointer(
@@ -68,92 +68,92 @@ final class Checkpointer {
     this.strideBytes = Math.min(STRIDE_BYTES, config.wal().queueBytesMax());
   }
 
-  /** Something was appended: starts a checkpoint if one is due and none runs. */
-  void poke(long position) {
-    long due = journal.first() + config.checkpointBytes() + 2 * remembered();
+  /**
+   * Starts a checkpoint if the append that ended at {@code position} has made the log long enough.
+   */
+  void startIfDue(long position) {
+    long due = journal.first() + config.checkpointBytes() + 2 * bytesInMemory();
     if (position >= due && position >= notBefore && !stopped) {
       start();
     }
   }
 
   /**
-   * The disk is full: deletes the oldest segment, if little of it is still needed. What is still
-   * needed is written again from the reserve, which is there for open transactions, so it must be
-   * little.
+   * Tries to free space on a full disk by deleting the oldest segment, at most once per second. The segment's live data has to be copied into the space that is reserved for open transactions, so it is deleted only if at most an eighth of it is live.
    */
-  void askForRoom() {
+  void reclaimSpace() {
     Instant now = clock.reading();
-    Instant last = relieved.get();
-    if (!now.isBefore(last.plus(RELIEF_INTERVAL)) && relieved.compareAndSet(last, now)) {
-      roomWanted = true;
+    Instant last = lastReclaim.get();
+    if (!now.isBefore(last.plus(RECLAIM_INTERVAL)) && lastReclaim.compareAndSet(last, now)) {
+      reclaimRequested = true;
       start();
     }
   }
 
   private void start() {
-    if (asked.compareAndSet(false, true)) {
+    if (scheduled.compareAndSet(false, true)) {
       try {
         background.execute(this::run);
       } catch (RuntimeException | Error e) {
-        if (!asked.compareAndSet(true, false)) {
+        if (!scheduled.compareAndSet(true, false)) {
           throw e; // The task ran on this thread and failed.
         }
-        // The executor refused the task: no reason to fail the append that asked, which has been
-        // written.
-        later();
+        // The executor rejected the task. The append that triggered it is already written and must
+        // not fail.
+        postpone();
         LOGGER.warn("checkpoint not started, tried again later cause={}", e.toString());
       }
     }
   }
 
-  private long remembered() {
+  private long bytesInMemory() {
     return table.liveBytes() + table.retainedBytes();
   }
 
   private void run() {
     working.lock();
     try {
-      asked.set(false);
+      scheduled.set(false);
       if (!stopped) {
         table.forgetEnded();
-        if (roomWanted) {
-          roomWanted = false;
-          relieve();
+        if (reclaimRequested) {
+          reclaimRequested = false;
+          reclaimOldestSegment();
         } else {
-          halve();
+          compactOlderHalf();
         }
       }
     } catch (WalException | LogUnavailableException failed) {
-      // Nothing is lost: the older half is still there.
-      later();
+      // No data is lost, because segments are deleted only after their copies are durable.
+      postpone();
       LOGGER.warn("checkpoint failed, tried again later cause={}", failed.toString());
     } catch (RuntimeException broken) {
-      later();
+      postpone();
       throw broken;
     } finally {
       working.unlock();
     }
   }
 
-  private void later() {
+  private void postpone() {
     notBefore = journal.next() + config.checkpointBytes() / 4;
   }
 
-  private void halve() {
+  private void compactOlderHalf() {
     long first = journal.first();
-    // Read before the table is walked: what is appended from here on lies behind it.
+    // Computed before the table is scanned, so any append that the scan misses lies after the cut.
     long cut = first + (journal.next() - first) / 2;
     checkpoint(cut, Room.NORMAL);
   }
 
-  private void relieve() {
+  private void reclaimOldestSegment() {
     int segmentBytes = config.wal().segmentBytes();
     long cut = Math.min(journal.next(), journal.first() + segmentBytes);
     long needed = 0;
     for (Entry entry : table.all()) {
       entry.lock.lock();
       try {
-        needed += isNeededFrom(entry, cut) ? entry.bytes() : 0;
+        needed += hasRecordsBefore(entry, cut) ? entry.bytes() : 0;
       } finally {
         entry.lock.unlock();
       }
@@ -165,7 +165,9 @@ final class Checkpointer {
     checkpoint(cut, Room.RESERVE);
   }
 
-  /** Writes again what is needed from before {@code cut}, then deletes the segments before it. */
+  /**
+   * Copies the transactions that have records before {@code cut}, then deletes the segments before it.
+   */
   private void checkpoint(long cut, Room room) {
     carryBefore(cut, room);
     if (stopped) {
@@ -174,7 +176,8 @@ final class Checkpointer {
     Epoch newest = epochs.newest();
     int type = newest.equals(Epoch.NONE) ? Journal.TIME : Journal.EPOCH;
     long end = journal.mark(type, newest.number(), clock.reading(), newest.owner());
-    // Behind all that was carried: once it is durable, so are they.
+    // The mark preserves the epoch and the time across the truncation. It follows all the copies,
+    // so once it is durable, they are too.
     journal.requireDurable(end);
     journal.truncateBefore(cut);
     checkpoints.incrementAndGet();
@@ -189,7 +192,7 @@ final class Checkpointer {
       long bytes = 0;
       entry.lock.lock();
       try {
-        if (isNeededFrom(entry, cut)) {
+        if (hasRecordsBefore(entry, cut)) {
           bytes = table.carry(entry, room);
         }
       } finally {
@@ -204,16 +207,18 @@ final class Checkpointer {
     }
   }
 
-  private static boolean isNeededFrom(Entry entry, long cut) {
+  private static boolean hasRecordsBefore(Entry entry, long cut) {
     return !entry.isEmpty() && !entry.isForgotten() && entry.oldest() < cut;
   }
 
-  /** Starts no more; returns once none runs. */
+  /**
+   * Prevents further checkpoints, and waits for a running one to stop.
+   */
   void stop() {
     stopped = true;
     working.lock();
     try {
-      asked.set(true);
+      scheduled.set(true);
     } finally {
       working.unlock();
     }

@@ -5,13 +5,15 @@ import java.time.Instant;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Transactions with a due time, the longest due first. Those that the coordinator of the newest
- * epoch is working on are not in it. Safe for use by many threads; a key may be stale by the time
- * it is seen, which the transaction's own entry tells.
+ * Orders open transactions by the time at which they need a coordinator's attention, earliest first. Transactions that the newest epoch is currently running are not indexed.
+ * 
+ * <p>Thread-safe. A key may be stale when a reader sees it, so readers validate it with {@link Entry#isAt}.
  */
 final class DueIndex {
 
-  /** Where a transaction stands in the index. */
+  /**
+   * The sort key of a transaction: its due time, then its ID.
+   */
   record Key(Instant at, TxId tx) implements Comparable<Key> {
     @Override
     public int compareTo(Key other) {

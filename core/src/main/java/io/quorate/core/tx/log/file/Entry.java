@@ -14,12 +14,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transaction in memory, as the bytes of its appends. Everything but {@link #tx} is guarded by
- * {@link #lock}, which is held while a record is written, so that the order of a transaction's
- * records in memory is their order in the log.
+ * The in-memory state of one transaction, including its encoded appends. All fields except {@link #tx} are guarded by {@link #lock}. The lock is held while a record is written, so a transaction's records have the same order in memory as in the log.
  */
 final class Entry {
-  /** What a transaction takes beside its encoded appends, in bytes, roughly. */
+  /**
+   * The approximate memory overhead of a transaction, in bytes, excluding its encoded appends.
+   */
   static final int BYTES_FIXED = 512;
 
   private static final int BYTES_PER_PIECE = 40;
@@ -32,13 +32,19 @@ final class Entry {
 
   private long bytes = BYTES_FIXED;
 
-  /** Where the oldest piece lies in the write-ahead log: it must not be truncated beyond. */
+  /**
+   * The WAL position of the oldest piece. The log must not be truncated beyond it.
+   */
   private long oldest;
 
-  /** Once this is durable, so is all that is here. */
+  /**
+   * The WAL position that must be durable before this entry's state may be returned to a reader.
+   */
   private long position;
 
-  /** The last record's; -1 before there is one. */
+  /**
+   * The sequence number of the last record, or -1 if there is none.
+   */
   private int seq = -1;
 
   private Status status = Status.OPEN;
@@ -48,10 +54,14 @@ final class Entry {
   private Instant changedAt = Instant.MIN;
   private Set<String> locks = Set.of();
 
-  /** Where it stands in the index, if it does. */
+  /**
+   * The entry's key in the due index, or null if it is not indexed.
+   */
   private DueIndex.@Nullable Key key;
 
-  /** No longer in the table: a thread that found it there before looks it up again. */
+  /**
+   * Whether the entry was removed from the table. A thread that looked it up earlier must not use it.
+   */
   private boolean forgotten;
 
   Entry(TxId tx) {
@@ -98,7 +108,9 @@ final class Entry {
     return status;
   }
 
-  /** Its share of memory, in bytes. */
+  /**
+   * Returns the estimated memory usage, in bytes.
+   */
   long bytes() {
     return bytes;
   }
@@ -108,10 +120,9 @@ final class Entry {
   }
 
   /**
-   * Takes one more append in.
-   *
-   * @param start where it starts in the write-ahead log
-   * @param end where it ends there
+   * Applies one append.
+   * @param start the append's start position in the write-ahead log
+   * @param end its end position
    */
   void add(
       byte[] append, long start, long end, long writtenBy, Instant time, List<LogRecord> records) {
@@ -119,7 +130,7 @@ final class Entry {
       oldest = start;
       startedAt = time;
     }
-    // Not always in the order of the log while it is replayed.
+    // During replay, the copy of an early append can lie after later appends in the log.
     oldest = Math.min(oldest, start);
     position = Math.max(position, end);
     LogRecord last = records.getLast();
@@ -146,15 +157,16 @@ final class Entry {
     }
   }
 
-  /** It has ended and nothing is added any more: takes less room. */
+  /**
+   * Merges the pieces of a finished transaction to save memory.
+   */
   void compact(int pieceBytesMax) {
     replacePieces(joined(pieceBytesMax));
   }
 
   /**
-   * The same bytes in fewer pieces.
-   *
-   * @param pieceBytesMax up to here, appends are joined; a larger one stays alone
+   * Returns the same bytes, merged into fewer pieces.
+   * @param pieceBytesMax the maximum size of a merged piece; a larger append stays on its own
    */
   List<byte[]> joined(int pieceBytesMax) {
     List<byte[]> joined = new ArrayList<>(1);
@@ -180,7 +192,9 @@ final class Entry {
     return all.array();
   }
 
-  /** The pieces have been written again, from {@code start} on. */
+  /**
+   * Records that a checkpoint has rewritten the pieces, beginning at position {@code start}.
+   */
   void carried(List<byte[]> rewritten, long start) {
     replacePieces(rewritten);
     oldest = start;
@@ -196,7 +210,9 @@ final class Entry {
     return List.copyOf(pieces);
   }
 
-  /** Moves it to where it belongs in the index while {@code newest} is the newest epoch. */
+  /**
+   * Updates the entry's key in the due index. An open transaction without a due time is due immediately if its epoch is older than {@code newest}, because its coordinator has been fenced.
+   */
   void index(DueIndex index, long newest) {
     DueIndex.Key wanted = key(newest);
     DueIndex.Key old = key;
@@ -219,7 +235,9 @@ final class Entry {
     return epoch < newest ? new DueIndex.Key(changedAt, tx) : null;
   }
 
-  /** Whether a key seen in the index still tells where it stands. */
+  /**
+   * Returns whether a key that was read from the due index is still current.
+   */
   boolean isAt(DueIndex.Key seen) {
     return seen.equals(key);
   }

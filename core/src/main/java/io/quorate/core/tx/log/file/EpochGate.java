@@ -5,10 +5,9 @@ import io.quorate.core.tx.log.FencedException;
 import java.util.concurrent.locks.StampedLock;
 
 /**
- * Lets appends of the newest epoch through. Appenders hold it shared from the check until their
- * record has its place in the write-ahead log, acquiring a new epoch holds it exclusively while its
- * own record is written: no record of an older epoch ever lies behind the record that starts a
- * newer one.
+ * Fences appends from stale epochs.
+ * 
+ * <p>The invariant is that no append of an older epoch follows the record that starts a newer one. Otherwise a deposed coordinator could pass the epoch check, stall, and then change a transaction that its successor has already read. An appender therefore holds the read lock from the check until its record has a position in the write-ahead log, and {@link #advance} holds the write lock while it writes the new epoch's record.
  */
 final class EpochGate {
   private final StampedLock lock = new StampedLock();
@@ -18,9 +17,11 @@ final class EpochGate {
     this.newest = newest;
   }
 
-  /** What starting a new epoch does while no append is under way. */
-  interface Start {
-    void as(Epoch next);
+  /**
+   * Writes the record of a new epoch. It runs while all appends are blocked.
+   */
+  interface EpochWriter {
+    void write(Epoch next);
   }
 
   /** The newest epoch; {@link Epoch#NONE} before the first. */
@@ -29,9 +30,8 @@ final class EpochGate {
   }
 
   /**
-   * Enters the gate, if {@code epoch} is the newest.
-   *
-   * @return to be handed to {@link #leave}
+   * Acquires the read lock if {@code epoch} is the newest, and throws otherwise.
+   * @return the stamp to pass to {@link #leave}
    */
   long enter(Epoch epoch) throws FencedException {
     long stamp = lock.readLock();
@@ -60,12 +60,14 @@ final class EpochGate {
     return new FencedException(epoch, newest.number());
   }
 
-  /** Starts the next epoch, once {@code start} has written it down. */
-  Epoch advance(String owner, Start start) {
+  /**
+   * Starts the next epoch. If {@code start} fails to write its record, the epoch does not change.
+   */
+  Epoch advance(String owner, EpochWriter start) {
     long stamp = lock.writeLock();
     try {
       Epoch next = new Epoch(owner, newest.number() + 1);
-      start.as(next);
+      start.write(next);
       newest = next;
       return next;
     } finally {

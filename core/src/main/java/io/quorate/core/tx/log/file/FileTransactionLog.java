@@ -76,7 +76,9 @@ public final class FileTransactionLog implements TransactionLog {
   private final ReentrantLock closing = new ReentrantLock();
   private volatile boolean closed;
 
-  /** Unknown if the caller has opened the write-ahead log. */
+  /**
+   * Null if the caller supplied an open write-ahead log.
+   */
   private volatile @Nullable Disk directory;
 
   private FileTransactionLog(
@@ -123,8 +125,8 @@ public final class FileTransactionLog implements TransactionLog {
       wal =
           WriteAheadLog.open(
               disk, config.wal(), WalRuntime.threads(), found -> loader.load(found::replay));
-    } catch (WalCorruptException rotten) {
-      throw new LogCorruptException(disk.describe(), "", "cannot read " + rotten.lost(), rotten);
+    } catch (WalCorruptException corrupt) {
+      throw new LogCorruptException(disk.describe(), "", "cannot read " + corrupt.lost(), corrupt);
     }
     FileTransactionLog log =
         over(wal, () -> loader, config, Ticker.system(), InstantSource.system(), threads());
@@ -245,7 +247,7 @@ public final class FileTransactionLog implements TransactionLog {
 
   @Override
   public void release(Epoch epoch) {
-    // There is no lease to release: the directory's lock ends with this log, and acquiring never
+    // There is no lease to release: closing the log unlocks the directory, and acquire never
     // waits.
     requireNonNull(epoch, "epoch");
   }
@@ -253,7 +255,8 @@ public final class FileTransactionLog implements TransactionLog {
   @Override
   public void append(Epoch epoch, List<LogRecord> given)
       throws FencedException, SequenceConflictException, LockHeldException, LogFullException {
-    List<LogRecord> records = List.copyOf(given); // What is checked is what is written.
+    // Copied so that the caller cannot change the list after validation.
+    List<LogRecord> records = List.copyOf(given);
     requireSequence(records);
     requireOpen();
     byte[] encoded = AppendCodec.encode(epoch.number(), records);
@@ -263,7 +266,7 @@ public final class FileTransactionLog implements TransactionLog {
           "records: %d bytes (expected: <= wal.recordBytesMax, %d)"
               .formatted(encoded.length, bytesMax));
     }
-    long position = decide(epoch, records, encoded);
+    long position = appendInEpoch(epoch, records, encoded);
     if (Table.isForced(records)) {
       journal.confirm(position);
       clock.recorded(AppendCodec.time(encoded));
@@ -271,10 +274,10 @@ public final class FileTransactionLog implements TransactionLog {
     if (records.getLast().kind() == LogRecord.Kind.END) {
       table.forgetEnded();
     }
-    checkpointer.poke(position);
+    checkpointer.startIfDue(position);
   }
 
-  private long decide(Epoch epoch, List<LogRecord> records, byte[] encoded)
+  private long appendInEpoch(Epoch epoch, List<LogRecord> records, byte[] encoded)
       throws FencedException, SequenceConflictException, LockHeldException, LogFullException {
     try {
       long stamp = epochs.enter(epoch);
@@ -284,7 +287,7 @@ public final class FileTransactionLog implements TransactionLog {
         epochs.leave(stamp);
       }
     } catch (WalFullException full) {
-      checkpointer.askForRoom();
+      checkpointer.reclaimSpace();
       LogRecord first = records.getFirst();
       if (first.kind() == LogRecord.Kind.BEGIN) {
         throw new LogFullException("transaction " + first.tx() + ": " + full.getMessage());
@@ -344,25 +347,29 @@ public final class FileTransactionLog implements TransactionLog {
     return List.copyOf(records);
   }
 
-  /** What an entry showed, and where that is durable. */
-  private record Seen(TxHead head, long position) {}
+  /**
+   * The head of a transaction, and the WAL position that must be durable before it is returned.
+   */
+  private record Snapshot(TxHead head, long position) {}
 
-  private static @Nullable Seen look(Entry entry) {
+  private static @Nullable Snapshot snapshot(Entry entry) {
     entry.lock.lock();
     try {
       return entry.isEmpty() || entry.isForgotten()
           ? null
-          : new Seen(entry.head(), entry.position());
+          : new Snapshot(entry.head(), entry.position());
     } finally {
       entry.lock.unlock();
     }
   }
 
-  /** Returns what was seen once all of it is durable. */
-  private List<TxHead> show(List<Seen> seen) {
+  /**
+   * Waits until the snapshots are durable, and returns their heads. Memory runs ahead of the disk, so without the wait a caller could act on a record that a crash then erases.
+   */
+  private List<TxHead> durableHeads(List<Snapshot> seen) {
     long position = 0;
     List<TxHead> heads = new ArrayList<>(seen.size());
-    for (Seen next : seen) {
+    for (Snapshot next : seen) {
       position = Math.max(position, next.position());
       heads.add(next.head());
     }
@@ -376,8 +383,8 @@ public final class FileTransactionLog implements TransactionLog {
   public Optional<TxHead> head(TxId tx) {
     requireOpen();
     Entry entry = table.get(requireNonNull(tx, "tx"));
-    Seen seen = entry == null ? null : look(entry);
-    return seen == null ? Optional.empty() : Optional.of(show(List.of(seen)).getFirst());
+    Snapshot seen = entry == null ? null : snapshot(entry);
+    return seen == null ? Optional.empty() : Optional.of(durableHeads(List.of(seen)).getFirst());
   }
 
   @Override
@@ -387,24 +394,24 @@ public final class FileTransactionLog implements TransactionLog {
     epochs.require(epoch);
     table.forgetEnded();
     Instant now = clock.reading();
-    List<Seen> seen = new ArrayList<>();
+    List<Snapshot> seen = new ArrayList<>();
     for (DueIndex.Key key : table.due().inOrder()) {
       if (seen.size() == limit || key.at().isAfter(now)) {
         break;
       }
       Entry entry = table.get(key.tx());
-      Seen found = entry == null ? null : lookAt(entry, key);
+      Snapshot found = entry == null ? null : snapshotIfCurrent(entry, key);
       if (found != null) {
         seen.add(found);
       }
     }
-    return show(seen);
+    return durableHeads(seen);
   }
 
-  private static @Nullable Seen lookAt(Entry entry, DueIndex.Key key) {
+  private static @Nullable Snapshot snapshotIfCurrent(Entry entry, DueIndex.Key key) {
     entry.lock.lock();
     try {
-      return entry.isAt(key) ? new Seen(entry.head(), entry.position()) : null;
+      return entry.isAt(key) ? new Snapshot(entry.head(), entry.position()) : null;
     } finally {
       entry.lock.unlock();
     }
@@ -415,14 +422,14 @@ public final class FileTransactionLog implements TransactionLog {
     requireLimit(limit);
     requireOpen();
     Set<TxHead.Status> wanted = Set.copyOf(statuses);
-    PriorityQueue<Seen> first = new PriorityQueue<>(byId().reversed());
+    PriorityQueue<Snapshot> first = new PriorityQueue<>(byId().reversed());
     for (Entry entry : table.all()) {
       boolean before = after != null && entry.tx.compareTo(after) <= 0;
       boolean beyond = first.size() == limit && entry.tx.compareTo(first.element().head().tx()) > 0;
       if (before || beyond) {
         continue;
       }
-      Seen seen = look(entry);
+      Snapshot seen = snapshot(entry);
       if (seen != null && wanted.contains(seen.head().status())) {
         first.add(seen);
         if (first.size() > limit) {
@@ -430,10 +437,10 @@ public final class FileTransactionLog implements TransactionLog {
         }
       }
     }
-    return show(first.stream().sorted(byId()).toList());
+    return durableHeads(first.stream().sorted(byId()).toList());
   }
 
-  private static Comparator<Seen> byId() {
+  private static Comparator<Snapshot> byId() {
     return Comparator.comparing(seen -> seen.head().tx());
   }
 
@@ -470,7 +477,7 @@ public final class FileTransactionLog implements TransactionLog {
     if (closed) {
       throw Journal.closed();
     }
-    journal.requireSound();
+    journal.requireConsistent();
   }
 
   @Override
@@ -498,7 +505,7 @@ public final class FileTransactionLog implements TransactionLog {
   private void markClose() {
     try {
       writeMark(Journal.CLOSE, epochs.newest(), clock.reading());
-    } catch (LogUnavailableException notNow) {
+    } catch (LogUnavailableException unavailable) {
       // The next start continues from the clock's ceiling.
     }
   }

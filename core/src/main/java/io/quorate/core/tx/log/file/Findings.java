@@ -17,19 +17,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * All that can be read of the transactions in a log, for the command line tool: unlike the {@link
- * Loader} it continues behind what is damaged or missing.
+ * Collects all readable transactions of a log for the command-line tool. Unlike {@link Loader}, it continues past corrupt or missing records.
  */
 final class Findings implements WalVisitor {
 
   /**
-   * A record, and what its append said.
-   *
-   * @param at where it lies in the write-ahead log, or where its first copy found lies
+   * A record with the epoch and timestamp of its append.
+   * @param at the WAL position of the first copy that was found
    */
   record Found(LogRecord logRecord, long epoch, Instant time, long at) {}
 
-  /** What was found of one transaction: the last of that id. */
+  /**
+   * The records found for one transaction. If an ID was reused, only its last use is kept.
+   */
   static final class Transaction {
     private final TxId tx;
     private final TreeMap<Integer, Found> records = new TreeMap<>();
@@ -43,7 +43,9 @@ final class Findings implements WalVisitor {
       return tx;
     }
 
-    /** In sequence; never none. */
+    /**
+     * Returns the records in sequence order; never empty.
+     */
     Collection<Found> records() {
       return records.values();
     }
@@ -56,13 +58,15 @@ final class Findings implements WalVisitor {
       return ended ? Status.ENDED : Status.after(last().logRecord().kind());
     }
 
-    /** How many of the records before the last are not there. */
+    /**
+     * Returns the number of records that are known to be missing.
+     */
     int missing() {
       boolean endIsMissing = ended && last().logRecord().kind() != Kind.END;
       return records.lastKey() + 1 - records.size() + (endIsMissing ? 1 : 0);
     }
 
-    private void take(Found found) {
+    private void collect(Found found) {
       records.putIfAbsent(found.logRecord().seq(), found);
       ended |= found.logRecord().kind() == Kind.END;
     }
@@ -79,7 +83,7 @@ final class Findings implements WalVisitor {
     try {
       ByteBuffer in = ByteBuffer.wrap(next.payload());
       while (in.hasRemaining()) {
-        take(next, in);
+        collect(next, in);
       }
     } catch (IllegalArgumentException
         | BufferUnderflowException
@@ -90,28 +94,32 @@ final class Findings implements WalVisitor {
     return true;
   }
 
-  private void take(WalRecord next, ByteBuffer in) {
+  private void collect(WalRecord next, ByteBuffer in) {
     if (AppendCodec.version(in) > AppendCodec.VERSION) {
       throw new IllegalArgumentException("format version " + AppendCodec.version(in));
     }
     AppendCodec.Head head = AppendCodec.head(in);
     Transaction known = transactions.get(head.tx());
     boolean begins = next.type() == Journal.APPEND && head.firstSeq() == 0;
-    Transaction taken = known == null || begins ? new Transaction(head.tx()) : known;
-    taken.ended |= next.type() == Journal.CARRY && AppendCodec.isOfEnded(next.word1());
+    Transaction transaction = known == null || begins ? new Transaction(head.tx()) : known;
+    transaction.ended |= next.type() == Journal.CARRY && AppendCodec.hasEndedFlag(next.word1());
     AppendCodec.records(
-        in, head, each -> taken.take(new Found(each, head.epoch(), head.time(), next.start())));
-    if (!taken.records.isEmpty()) {
-      transactions.put(head.tx(), taken);
+        in, head, each -> transaction.collect(new Found(each, head.epoch(), head.time(), next.start())));
+    if (!transaction.records.isEmpty()) {
+      transactions.put(head.tx(), transaction);
     }
   }
 
-  /** By id. */
+  /**
+   * Returns the transactions, sorted by ID.
+   */
   Map<TxId, Transaction> transactions() {
     return transactions;
   }
 
-  /** Records that cannot be decoded, and why. */
+  /**
+   * Returns an error message for each record that could not be decoded.
+   */
   List<String> unreadable() {
     return unreadable;
   }

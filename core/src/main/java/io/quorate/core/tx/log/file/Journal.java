@@ -14,7 +14,9 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** The records this log writes to its write-ahead log, and what its errors mean here. */
+/**
+ * Writes the transaction log's records to the write-ahead log, and translates WAL failures into the transaction log's exceptions. The package documentation describes the record types.
+ */
 final class Journal {
   static final int APPEND = 1;
   static final int CARRY = 2;
@@ -29,7 +31,9 @@ final class Journal {
 
   private final WriteAheadLog wal;
 
-  /** Why what is written and what is in memory may differ; null while they do not. */
+  /**
+   * The failure that left memory inconsistent with the log, or null.
+   */
   private volatile @Nullable Throwable broken;
 
   Journal(WriteAheadLog wal) {
@@ -37,28 +41,25 @@ final class Journal {
   }
 
   /**
-   * Writes an append.
-   *
-   * @return the position behind it
-   * @throws WalFullException nothing was written
-   * @throws LogUnavailableException nothing was written
-   * @throws IllegalStateException closed; nothing was written
+   * Queues an append. Nothing is written if this method throws.
+   * @return the end position of the record
+   * @throws WalFullException if the disk is full
+   * @throws LogUnavailableException if the log has failed
+   * @throws IllegalStateException if the log is closed
    */
   long append(byte[] append, long epoch, long word, boolean forced, Room room) {
     return write(APPEND, epoch, word, append, forced, room);
   }
 
   /**
-   * Writes appends of one transaction again, without an fsync of their own. As {@link #append}
-   * otherwise.
+   * Like {@link #append}, but writes a checkpoint's copy of earlier appends and requests no fsync.
    */
   long carry(byte[] piece, long epoch, long word, Room room) {
     return write(CARRY, epoch, word, piece, false, room);
   }
 
   /**
-   * Writes a mark and asks for its fsync, from the reserve if need be. As {@link #append}
-   * otherwise.
+   * Like {@link #append}, but writes a mark: an EPOCH, TIME or CLOSE record. A mark always requests an fsync and may use the reserved space.
    */
   long mark(int type, long epoch, Instant time, String owner) {
     byte[] name = owner.getBytes(US_ASCII);
@@ -69,7 +70,7 @@ final class Journal {
   }
 
   private long write(int type, long epoch, long word, byte[] payload, boolean forced, Room room) {
-    requireSound();
+    requireConsistent();
     try {
       return wal.append(type, 0, epoch, word, ByteBuffer.wrap(payload), forced, room);
     } catch (WalPoisonedException failed) {
@@ -80,15 +81,16 @@ final class Journal {
     }
   }
 
-  /** Where a record with that payload starts that ends at {@code end}. */
+  /**
+   * Returns the start position of a record, given its end position and payload size.
+   */
   static long start(long end, int payloadBytes) {
     return end - WriteAheadLog.encodedBytes(payloadBytes);
   }
 
   /**
-   * An append was written and could not be taken into memory: nothing is written or shown any more.
-   *
-   * @return to be thrown
+   * Disables the log after an append was written but could not be applied in memory. Later appends would be validated against stale state, so all reads and writes fail until the log is reopened.
+   * @return the exception for the caller to throw
    */
   IndeterminateException broken(Throwable cause) {
     broken = cause;
@@ -98,8 +100,10 @@ final class Journal {
         cause);
   }
 
-  /** Fails once what is in memory is not what was written. */
-  void requireSound() {
+  /**
+   * Throws if memory is inconsistent with the log.
+   */
+  void requireConsistent() {
     Throwable cause = broken;
     if (cause != null) {
       throw new LogUnavailableException(
@@ -110,7 +114,9 @@ final class Journal {
     }
   }
 
-  /** Waits until what was just written is durable. */
+  /**
+   * Waits until an append is durable. If the log fails first, the append's outcome is unknown.
+   */
   void confirm(long position) {
     try {
       wal.awaitDurable(position);
@@ -120,7 +126,9 @@ final class Journal {
     }
   }
 
-  /** Waits until what is about to be shown is durable. */
+  /**
+   * Waits until {@code position} is durable. If the log fails first, it is reported as unavailable.
+   */
   void requireDurable(long position) {
     try {
       wal.awaitDurable(position);
@@ -132,29 +140,31 @@ final class Journal {
     }
   }
 
-  /** Where the next record goes. */
+  /**
+   * Returns the position of the next record.
+   */
   long next() {
     return wal.nextPosition();
   }
 
-  /** Where the oldest record held is. */
+  /**
+   * Returns the oldest retained position.
+   */
   long first() {
     return wal.firstPosition();
   }
 
   /**
-   * Deletes the segments that lie wholly before {@code position}.
-   *
-   * @throws WalException where that failed; nothing is lost
+   * Deletes the segments that lie entirely before {@code position}.
+   * @throws WalException if the deletion fails; no data is lost
    */
   void truncateBefore(long position) {
     wal.truncateBefore(position);
   }
 
   /**
-   * Makes all that was written durable and unlocks the directory.
-   *
-   * @throws LogUnavailableException something written is not known to be durable
+   * Makes all records durable and unlocks the directory.
+   * @throws LogUnavailableException if some records are not known to be durable
    */
   void close() {
     try {

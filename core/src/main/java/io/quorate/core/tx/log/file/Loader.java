@@ -20,54 +20,50 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Rebuilds what was in memory from the write-ahead log.
- *
- * <p>All checks are made here, before a byte of the log is changed.
- *
- * <p>What was truncated is there again as a CARRY further on, or is of a transaction that had ended
- * and was forgotten; any other record that is missing is damage, and so is one that repeats what
- * had been appended before.
+ * Rebuilds the in-memory state by replaying the write-ahead log, and validates the log without modifying it.
+ * 
+ * <p>A checkpoint truncates a record only if it has copied it into a later CARRY record, or if its transaction has finished and been evicted. Any other missing record therefore indicates corruption, as does an APPEND that repeats a sequence number. The log then refuses to open, because a coordinator that resumed an incomplete history could contradict an earlier decision.
  */
 final class Loader {
   private final String directory;
   private final int appendBytesMax;
   private final ConcurrentHashMap<TxId, Entry> entries = new ConcurrentHashMap<>();
-  private final Map<TxId, ReplayedTransaction> gathered = new HashMap<>();
+  private final Map<TxId, ReplayedTransaction> replayed = new HashMap<>();
   private Epoch newest = Epoch.NONE;
   private Instant latest = Instant.MIN;
   private boolean closedLast;
 
   /**
-   * @param directory for messages
+   * Creates a loader whose error messages name {@code directory}.
    */
   Loader(String directory, int appendBytesMax) {
     this.directory = directory;
     this.appendBytesMax = appendBytesMax;
   }
 
-  /** Where all records come from, in order. */
+  /**
+   * Supplies all records of the write-ahead log, in order.
+   */
   @FunctionalInterface
   interface Source {
     void replay(WalVisitor visitor);
   }
 
   /**
-   * Reads all there is, once.
-   *
-   * @throws LogCorruptException acknowledged records are missing or make no sense
-   * @throws LogFormatException a newer release wrote it
-   * @throws IllegalArgumentException a record is larger than {@code appendBytesMax}: it could not
-   *     be carried
+   * Replays the whole log. May be called only once.
+   * @throws LogCorruptException if acknowledged records are missing or inconsistent
+   * @throws LogFormatException if a newer release wrote the log
+   * @throws IllegalArgumentException if a record is larger than {@code appendBytesMax}, so that a checkpoint could not copy it
    */
   Loader load(Source source) {
     try {
       source.replay(
           next -> {
-            take(next);
+            apply(next);
             return true;
           });
-    } catch (WalCorruptException rotten) {
-      throw new LogCorruptException(directory, "", "cannot read " + rotten.lost(), rotten);
+    } catch (WalCorruptException corrupt) {
+      throw new LogCorruptException(directory, "", "cannot read " + corrupt.lost(), corrupt);
     }
     assemble();
     requireOneHolderForEachLock();
@@ -82,12 +78,14 @@ final class Loader {
     return newest;
   }
 
-  /** No later time was given out. {@link Instant#MIN} for a new log. */
+  /**
+   * Returns an upper bound on the times that the log's clock returned before the restart, or {@link Instant#MIN} for a new log.
+   */
   Instant floor() {
     return latest.equals(Instant.MIN) || closedLast ? latest : latest.plus(LogClock.AHEAD);
   }
 
-  private void take(WalRecord next) {
+  private void apply(WalRecord next) {
     if (next.type() > Journal.TYPE_MAX) {
       throw new LogFormatException(
           where(next.start()), "record type", next.type(), Journal.TYPE_MAX);
@@ -100,8 +98,8 @@ final class Loader {
     closedLast = next.type() == Journal.CLOSE;
     try {
       switch (next.type()) {
-        case Journal.APPEND, Journal.CARRY -> takeAppends(next);
-        case Journal.EPOCH, Journal.TIME, Journal.CLOSE -> takeMark(next);
+        case Journal.APPEND, Journal.CARRY -> applyAppends(next);
+        case Journal.EPOCH, Journal.TIME, Journal.CLOSE -> applyMark(next);
         default -> throw new IllegalArgumentException("record type 0");
       }
     } catch (IllegalArgumentException
@@ -112,7 +110,7 @@ final class Loader {
     }
   }
 
-  private void takeMark(WalRecord next) {
+  private void applyMark(WalRecord next) {
     ByteBuffer in = ByteBuffer.wrap(next.payload());
     requireVersion(in.get() & 0xFF, next.start());
     Instant time = Instant.ofEpochSecond(in.getLong(), in.getInt());
@@ -124,7 +122,7 @@ final class Loader {
     }
   }
 
-  private void takeAppends(WalRecord next) {
+  private void applyAppends(WalRecord next) {
     byte[] payload = next.payload();
     ByteBuffer in = ByteBuffer.wrap(payload);
     while (in.hasRemaining()) {
@@ -141,16 +139,16 @@ final class Loader {
         throw new IllegalArgumentException("records: none");
       }
       latest = head.time().isAfter(latest) ? head.time() : latest;
-      take(next, bytes, head, records);
+      apply(next, bytes, head, records);
     }
   }
 
-  private void take(WalRecord next, byte[] bytes, AppendCodec.Head head, List<LogRecord> records) {
+  private void apply(WalRecord next, byte[] bytes, AppendCodec.Head head, List<LogRecord> records) {
     TxId tx = head.tx();
-    ReplayedTransaction known = gathered.get(tx);
+    ReplayedTransaction known = replayed.get(tx);
     if (next.type() == Journal.APPEND && known != null) {
       if (head.firstSeq() == 0 && known.hasEnded()) {
-        known = null; // That one was forgotten: the id begins anew.
+        known = null; // The finished transaction was evicted, and its ID is being reused.
       } else if (known.hasEnded() || head.firstSeq() <= known.highest()) {
         throw new LogCorruptException(
             directory,
@@ -163,21 +161,23 @@ final class Loader {
     }
     if (known == null) {
       known = new ReplayedTransaction(tx, next.type() == Journal.APPEND && head.firstSeq() == 0);
-      gathered.put(tx, known);
+      replayed.put(tx, known);
     }
-    if (next.type() == Journal.CARRY && AppendCodec.isOfEnded(next.word1())) {
-      known.hadEnded();
+    if (next.type() == Journal.CARRY && AppendCodec.hasEndedFlag(next.word1())) {
+      known.markEnded();
     }
-    known.take(bytes, next.start(), next.end(), head, records);
+    known.apply(bytes, next.start(), next.end(), head, records);
   }
 
-  /** What is remembered; what had ended and was forgotten may be there in part. */
+  /**
+   * Creates an entry for each complete transaction, and drops the fragments of evicted ones.
+   */
   private void assemble() {
-    gathered.forEach(
+    replayed.forEach(
         (tx, found) -> {
           if (found.missing() < 0) {
             entries.put(tx, found.toEntry());
-          } else if (!found.mayBeInPart()) {
+          } else if (!found.mayBeIncomplete()) {
             throw new LogCorruptException(
                 directory,
                 "",

@@ -10,15 +10,17 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Who holds which lock. Taking a lock and writing its record are one step under one mutex, so that
- * a lock is never seen as taken by a record that is then refused, and so that the order of takers
- * is the order of their records. Only appends that take or free locks come here.
+ * Maps each lock name to the transaction that holds it.
+ * 
+ * <p>Acquiring locks and writing their record are one step under one mutex. As a result, a rejected record never appears to hold a lock, and locks are granted in log order, so replay finds the same holders. Only appends that acquire or release locks contend for the mutex.
  */
 final class LockTable {
 
   /** Writes the record that takes locks. */
   interface Write {
-    /** Returns the position behind it; throws where nothing was written. */
+    /**
+     * Writes the record and returns its end position, or throws if nothing was written.
+     */
     long run();
   }
 
@@ -26,9 +28,8 @@ final class LockTable {
   private final Map<String, TxId> holders = new HashMap<>();
 
   /**
-   * Takes all names for {@code tx} with the record that {@code write} writes, or none.
-   *
-   * @return what {@code write} returned
+   * Atomically acquires all the locks for {@code tx} and writes their record, or does neither.
+   * @return the end position of the record
    */
   long take(TxId tx, Set<String> names, Write write) throws LockHeldException {
     mutex.lock();
@@ -68,7 +69,9 @@ final class LockTable {
     }
   }
 
-  /** Gives names back to the transaction whose records say that it holds them. */
+  /**
+   * Restores the locks of a transaction that was replayed from the log.
+   */
   void restore(TxId tx, Set<String> names) {
     mutex.lock();
     try {
@@ -84,7 +87,9 @@ final class LockTable {
     }
   }
 
-  /** Frees what {@code tx} holds, once its last record has been written. */
+  /**
+   * Releases the locks of a transaction whose END record has been written.
+   */
   void free(Set<String> names) {
     mutex.lock();
     try {

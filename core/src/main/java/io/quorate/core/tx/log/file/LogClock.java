@@ -8,18 +8,19 @@ import java.time.Instant;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The log's time: the wall clock read once, then only monotonic time.
- *
- * <p>It does not go back over a crash, even if the wall clock is set back in between: a durable
- * record of time {@code t} allows times up to {@code t + AHEAD} to be given out, and the next start
- * of the log begins after that. So a log that is written to needs no extra writes for its time, and
- * an idle one writes at most one mark per {@link #AHEAD}.
+ * The log's clock. It reads the wall clock once, and then advances with monotonic time.
+ * 
+ * <p>{@link #now} never goes backwards, even if the process crashes and the wall clock is set back before the restart. A durable record with timestamp {@code t} permits the clock to return times up to the ceiling {@code t + AHEAD}, and after a crash the clock resumes no earlier than that. A busy log raises the ceiling with its ordinary appends; an idle one writes at most one TIME record per {@link #AHEAD}.
  */
 final class LogClock {
-  /** How far the time given out may be ahead of the last durable record. */
+  /**
+   * How far {@link #now} may run ahead of the timestamp of the last durable record.
+   */
   static final Duration AHEAD = Duration.ofSeconds(1);
 
-  /** Writes a durable mark. */
+  /**
+   * Writes a TIME record and waits until it is durable.
+   */
   interface Mark {
     void write(Instant time);
   }
@@ -30,15 +31,20 @@ final class LogClock {
   private final long baseNanos;
   private final ReentrantLock extending = new ReentrantLock();
 
-  /** What the records found at the start allow. */
+  /**
+   * The ceiling that was recovered when the log was opened.
+   */
   private final Instant floor;
 
-  /** Times up to here may be given out. Never below {@link #floor}. */
+  /**
+   * The latest time that {@link #now} may return. Never below {@link #floor}.
+   */
   private volatile Instant ceiling;
 
   /**
-   * @param floor nothing later was given out before; {@link Instant#MIN} for a new log
-   * @param wall what the wall clock says
+   * Creates a clock that starts at the later of {@code floor} and {@code wall}.
+   * @param floor an upper bound on the times returned before the restart; {@link Instant#MIN} for a new log
+   * @param wall the current wall-clock time
    */
   LogClock(Ticker ticker, Instant floor, Instant wall, Mark mark) {
     this.ticker = ticker;
@@ -49,15 +55,19 @@ final class LogClock {
     this.mark = mark;
   }
 
-  /** The time of a record that is about to be written, and for looking at what is due. */
+  /**
+   * Returns the time regardless of the ceiling, for timestamping records and checking due times.
+   */
   Instant reading() {
     return base.plusNanos(ticker.nanos() - baseNanos);
   }
 
-  /** A record with this time has become durable. */
+  /**
+   * Raises the ceiling after a record with this timestamp has become durable.
+   */
   void recorded(Instant time) {
     Instant allowed = time.plus(AHEAD);
-    // Moved in steps, so that appenders do not all write the same field.
+    // Raised in coarse steps, so that appenders rarely contend for the lock.
     if (allowed.minus(AHEAD.dividedBy(4)).isAfter(ceiling)) {
       raise(allowed);
     }
@@ -74,7 +84,9 @@ final class LogClock {
     }
   }
 
-  /** A time to give out. Where the ceiling cannot be raised, time stands still at it. */
+  /**
+   * Returns the current time. If the log cannot be written, the clock stops at the ceiling.
+   */
   Instant now() {
     Instant now = reading();
     if (!now.isAfter(ceiling)) {
@@ -87,7 +99,7 @@ final class LogClock {
         ceiling = now.plus(AHEAD);
       }
       return now;
-    } catch (WalException | LogUnavailableException notNow) {
+    } catch (WalException | LogUnavailableException unavailable) {
       return ceiling.equals(Instant.MIN) ? base : ceiling;
     } finally {
       extending.unlock();

@@ -11,7 +11,8 @@ public final class LogCorruptException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   /**
-   * @param at where in the log, behind its name; empty for the log as a whole
+   * Creates the exception.
+   * @param at the position, as text to append to the directory name; empty for the log as a whole
    */
   LogCorruptException(String directory, String at, String what, @Nullable Throwable cause) {
     super(

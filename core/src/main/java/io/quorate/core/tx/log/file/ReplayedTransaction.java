@@ -9,50 +9,62 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * What replaying has found of one transaction so far.
- *
- * <p>Truncation takes a prefix of the log, and a crash the end of a carry. So appends may be found
- * twice, and later ones before earlier ones: behind the first that is missing they wait until a
- * CARRY brings it. What counts is that in the end none is missing. Of a transaction that had ended
- * and was forgotten, any stretch may be all that is left, also one without its END: a piece that
- * was carried says so.
+ * Reassembles the appends of one transaction during replay.
+ * 
+ * <p>Truncation removes a prefix of the log, and a crash can cut a checkpoint's copy short. Replay may therefore see an append twice, or see later appends before earlier ones. Appends that follow a gap are buffered until a CARRY record fills it, and no gap may remain when the replay ends.
+ * 
+ * <p>The exception is a finished transaction that was evicted. Any fragment of it may remain, even one without the END record, in which case a flag in the CARRY record shows that it had finished.
  */
 final class ReplayedTransaction {
 
-  /** One append, and where its record lies. */
+  /**
+   * One append and its position in the write-ahead log.
+   */
   private record Found(
       byte[] bytes, long start, long end, long epoch, Instant time, List<LogRecord> records) {}
 
   private final TxId tx;
 
-  /** Without a gap, from the first record on. */
-  private final List<Found> run = new ArrayList<>(4);
+  /**
+   * The appends from sequence number 0 up to the first gap.
+   */
+  private final List<Found> prefix = new ArrayList<>(4);
 
-  /** What follows behind a gap, by its first sequence. */
-  private final TreeMap<Integer, Found> beyond = new TreeMap<>();
+  /**
+   * The appends after a gap, keyed by their first sequence number.
+   */
+  private final TreeMap<Integer, Found> afterGap = new TreeMap<>();
 
-  /** The last of {@link #run}; -1 before there is one. */
-  private int runTo = -1;
+  /**
+   * The last sequence number in {@link #prefix}, or -1 if it is empty.
+   */
+  private int prefixEnd = -1;
 
   /** The highest sequence found. */
   private int highest = -1;
 
-  /** Whether there was an END, found or only told of. */
+  /**
+   * Whether an END record or the flag of a CARRY record shows that the transaction has finished.
+   */
   private boolean ended;
 
   private boolean foundEnd;
 
-  /** Its first append was found where it was written: then nothing behind it can be truncated. */
-  private final boolean fromItsBegin;
+  /**
+   * Whether the original first append was found, in which case no later one can have been truncated.
+   */
+  private final boolean hasOriginalBegin;
 
-  ReplayedTransaction(TxId tx, boolean fromItsBegin) {
+  ReplayedTransaction(TxId tx, boolean hasOriginalBegin) {
     this.tx = tx;
-    this.fromItsBegin = fromItsBegin;
+    this.hasOriginalBegin = hasOriginalBegin;
   }
 
-  /** Whether what is missing may be: it had ended, was forgotten, and is truncated in part. */
-  boolean mayBeInPart() {
-    return ended && !fromItsBegin;
+  /**
+   * Returns whether truncation can explain missing records: the transaction has finished, and its original first append is gone.
+   */
+  boolean mayBeIncomplete() {
+    return ended && !hasOriginalBegin;
   }
 
   /** The highest sequence found; -1 before there is one. */
@@ -60,23 +72,31 @@ final class ReplayedTransaction {
     return highest;
   }
 
-  /** Whether the last record there can be was written before what comes next. */
+  /**
+   * Returns whether the records replayed so far show that the transaction has finished.
+   */
   boolean hasEnded() {
     return ended;
   }
 
-  /** The first sequence that is known to have been there and was not found; -1 if none is. */
+  /**
+   * Returns the first sequence number that was written but not found, or -1 if there is none.
+   */
   int missing() {
-    return beyond.isEmpty() && ended == foundEnd ? -1 : runTo + 1;
+    return afterGap.isEmpty() && ended == foundEnd ? -1 : prefixEnd + 1;
   }
 
-  /** A piece that was carried says that the transaction had ended then. */
-  void hadEnded() {
+  /**
+   * Records that a CARRY record flags the transaction as finished.
+   */
+  void markEnded() {
     ended = true;
   }
 
-  /** Takes an append in; one that is there already changes nothing. */
-  void take(byte[] bytes, long start, long end, AppendCodec.Head head, List<LogRecord> records) {
+  /**
+   * Adds an append, and ignores a duplicate.
+   */
+  void apply(byte[] bytes, long start, long end, AppendCodec.Head head, List<LogRecord> records) {
     int first = head.firstSeq();
     LogRecord last = records.getLast();
     if (last.seq() > highest) {
@@ -84,29 +104,31 @@ final class ReplayedTransaction {
       foundEnd = last.kind() == Kind.END;
       ended |= foundEnd;
     }
-    if (first <= runTo) {
+    if (first <= prefixEnd) {
       return;
     }
     Found found = new Found(bytes, start, end, head.epoch(), head.time(), records);
-    if (first > runTo + 1) {
-      beyond.putIfAbsent(first, found);
+    if (first > prefixEnd + 1) {
+      afterGap.putIfAbsent(first, found);
       return;
     }
-    addToRun(found);
-    for (Found next = beyond.remove(runTo + 1); next != null; next = beyond.remove(runTo + 1)) {
-      addToRun(next);
+    extendPrefix(found);
+    for (Found next = afterGap.remove(prefixEnd + 1); next != null; next = afterGap.remove(prefixEnd + 1)) {
+      extendPrefix(next);
     }
   }
 
-  private void addToRun(Found next) {
-    run.add(next);
-    runTo = next.records().getLast().seq();
+  private void extendPrefix(Found next) {
+    prefix.add(next);
+    prefixEnd = next.records().getLast().seq();
   }
 
-  /** The transaction, once nothing is {@link #missing}. */
+  /**
+   * Builds the in-memory entry. No record may be {@link #missing}.
+   */
   Entry toEntry() {
     Entry entry = new Entry(tx);
-    for (Found next : run) {
+    for (Found next : prefix) {
       entry.add(next.bytes(), next.start(), next.end(), next.epoch(), next.time(), next.records());
     }
     return entry;

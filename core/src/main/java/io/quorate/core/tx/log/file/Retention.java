@@ -23,7 +23,8 @@ final class Retention {
   private final ReentrantLock trimming = new ReentrantLock();
 
   /**
-   * @param forget takes an entry out of the table; called without any entry's lock held
+   * Creates an empty retention queue.
+   * @param forget removes an entry from the table; called without any entry's lock held
    */
   Retention(FileLogConfig config, Consumer<Entry> forget, RetentionWarning warning) {
     this.time = config.retention();
@@ -38,25 +39,29 @@ final class Retention {
    */
   void restore(List<Entry> entries, Instant now) {
     entries.stream().sorted(Comparator.comparing(Entry::changedAt)).forEach(this::add);
-    while (isOver(ended.peek(), now)) {
+    while (shouldEvict(ended.peek(), now)) {
       evictOldest();
     }
   }
 
-  /** Takes one in that ended last. With the entry's lock held; it does not change any more. */
+  /**
+   * Adds a transaction that has just finished. The caller holds the entry's lock.
+   */
   void add(Entry entry) {
     bytes.addAndGet(entry.bytes());
     size.incrementAndGet();
     ended.add(entry);
   }
 
-  /** Forgets what is over. Does nothing while another thread does so. */
+  /**
+   * Evicts entries that have expired or exceed the size limit, unless another thread is doing so.
+   */
   void trim(Instant now) {
-    if (!isOver(ended.peek(), now) || !trimming.tryLock()) {
+    if (!shouldEvict(ended.peek(), now) || !trimming.tryLock()) {
       return;
     }
     try {
-      for (Entry next = ended.peek(); isOver(next, now); next = ended.peek()) {
+      for (Entry next = ended.peek(); shouldEvict(next, now); next = ended.peek()) {
         evictOldest();
         warning.forgottenAfter(Duration.between(next.changedAt(), now));
       }
@@ -72,7 +77,7 @@ final class Retention {
     forget.accept(oldest);
   }
 
-  private boolean isOver(@Nullable Entry entry, Instant now) {
+  private boolean shouldEvict(@Nullable Entry entry, Instant now) {
     return entry != null
         && (bytes.get() > bytesMax
             || Duration.between(entry.changedAt(), now).compareTo(time) >= 0);

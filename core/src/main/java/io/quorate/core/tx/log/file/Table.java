@@ -20,12 +20,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All transactions in memory, and the decision whether an append is accepted. What is decided here
- * is written to the journal in the same step, under the transaction's own lock: nothing is changed
- * in memory unless the journal took it.
+ * Holds all transactions in memory and validates appends against them. An append is validated, written to the journal and applied in memory under its transaction's lock. Of two appends with the same sequence number only one can therefore succeed, and memory never contains a record that the journal rejected.
  */
 final class Table {
-  /** Appends are joined into pieces of up to this many bytes where they are written again. */
+  /**
+   * The maximum size of the pieces into which a transaction's appends are merged.
+   */
   private static final int PIECE_BYTES = 256 << 10;
 
   private final Journal journal;
@@ -67,24 +67,24 @@ final class Table {
   }
 
   /**
-   * Accepts and writes an append, or refuses it and changes nothing.
-   *
-   * @param encoded the same records; its time is set here
-   * @return where it will be durable
-   * @throws WalFullException a BEGIN finds no room, or anything else no reserve
+   * Validates and writes an append. A rejected append changes nothing.
+   * @param encoded the encoding of {@code records}, whose timestamp this method sets
+   * @return the end position of the append, which may not be durable yet
+   * @throws WalFullException if the disk is full and the append is a BEGIN, or if the reserved space is exhausted too
    */
   long append(Epoch epoch, List<LogRecord> records, byte[] encoded)
       throws SequenceConflictException, LockHeldException, LogFullException {
     return records.getFirst().kind() == Kind.BEGIN
         ? begin(epoch, records, encoded)
-        : goOn(epoch, records, encoded);
+        : appendToExisting(epoch, records, encoded);
   }
 
   private long begin(Epoch epoch, List<LogRecord> records, byte[] encoded)
       throws SequenceConflictException, LockHeldException, LogFullException {
     TxId tx = records.getFirst().tx();
     for (; ; ) {
-      // In the table before it is in the journal: a checkpoint must not miss it.
+      // The entry is published before its record is written. Otherwise a concurrent checkpoint
+      // could miss it and truncate the record.
       Entry entry = entries.computeIfAbsent(tx, Entry::new);
       entry.lock.lock();
       try {
@@ -110,7 +110,7 @@ final class Table {
     }
   }
 
-  private long goOn(Epoch epoch, List<LogRecord> records, byte[] encoded)
+  private long appendToExisting(Epoch epoch, List<LogRecord> records, byte[] encoded)
       throws SequenceConflictException, LockHeldException {
     LogRecord first = records.getFirst();
     Entry entry = entries.get(first.tx());
@@ -137,7 +137,9 @@ final class Table {
         : new SequenceConflictException(entry.tx, seq, entry.seq() + 1);
   }
 
-  /** With the entry's lock held. */
+  /**
+   * Writes a validated append and applies it in memory. The caller holds the entry's lock.
+   */
   private long write(Entry entry, Epoch epoch, List<LogRecord> records, byte[] encoded, Room room)
       throws LockHeldException {
     Instant now = clock.reading();
@@ -149,7 +151,7 @@ final class Table {
     Set<String> names = names(records);
     long position = names.isEmpty() ? write.run() : locks.take(entry.tx, names, write);
     try {
-      remember(entry, epoch, records, encoded, now, position);
+      applyInMemory(entry, epoch, records, encoded, now, position);
     } catch (RuntimeException | Error e) {
       // The record is in the journal and not in memory: later appends could conflict with it.
       throw journal.broken(e);
@@ -157,7 +159,7 @@ final class Table {
     return position;
   }
 
-  private void remember(
+  private void applyInMemory(
       Entry entry,
       Epoch epoch,
       List<LogRecord> records,
@@ -203,14 +205,11 @@ final class Table {
   }
 
   /**
-   * Writes all of a transaction again. With the entry's lock held.
-   *
-   * <p>Only some of the pieces may come to be found, the first ones after a crash or for want of
-   * room, the last ones after truncation: so each says whether the transaction has ended. If it
-   * has, what is left of it can be told from an open one without its END.
-   *
-   * @return how many bytes that took
-   * @throws WalFullException some of it may have been written, which changes nothing
+   * Copies a whole transaction to the end of the log, as CARRY records. The caller holds the entry's lock.
+   * 
+   * <p>Replay may find only some of the pieces: the first ones after a crash or a full disk, or the last ones after a truncation. Each piece therefore flags whether the transaction has finished. Without the flag, a fragment that lacks the END record would look like an open transaction, and a coordinator would resume it.
+   * @return the number of log bytes that the copy spans
+   * @throws WalFullException if the disk is full; a partial copy is harmless
    */
   long carry(Entry entry, Room room) {
     List<byte[]> pieces = entry.joined(pieceBytesMax);
@@ -231,12 +230,16 @@ final class Table {
     return end - start;
   }
 
-  /** The entry of a transaction, which may be forgotten or empty by now. */
+  /**
+   * Returns a transaction's entry, or null. The caller must check under its lock that it is neither evicted nor empty.
+   */
   @Nullable Entry get(TxId tx) {
     return entries.get(tx);
   }
 
-  /** All entries, weakly consistent; each may be forgotten or empty by now. */
+  /**
+   * Returns a weakly consistent view of all entries, which may include evicted and empty ones.
+   */
   Collection<Entry> all() {
     return entries.values();
   }
@@ -245,7 +248,9 @@ final class Table {
     return due;
   }
 
-  /** A newer epoch starts: what others held is due. No append may be under way. */
+  /**
+   * Makes the transactions that older epochs were running due for recovery. No append may be in flight.
+   */
   void handOver(long newest) {
     for (Entry entry : entries.values()) {
       entry.lock.lock();
@@ -259,7 +264,9 @@ final class Table {
     }
   }
 
-  /** Forgets ended transactions beyond their time, or beyond the room for them. */
+  /**
+   * Evicts finished transactions that have expired or exceed the size limit.
+   */
   void forgetEnded() {
     retention.trim(clock.reading());
   }
@@ -274,22 +281,30 @@ final class Table {
     }
   }
 
-  /** What transactions that have not ended hold, in bytes. */
+  /**
+   * Returns the memory used by unfinished transactions, in bytes.
+   */
   long liveBytes() {
     return liveBytes.get();
   }
 
-  /** What ended transactions hold, in bytes. */
+  /**
+   * Returns the memory used by finished transactions, in bytes.
+   */
   long retainedBytes() {
     return retention.bytes();
   }
 
-  /** How many transactions are remembered. */
+  /**
+   * Returns the number of transactions in memory.
+   */
   int size() {
     return entries.size();
   }
 
-  /** How many of them have ended. */
+  /**
+   * Returns the number of finished transactions in memory.
+   */
   int ended() {
     return retention.size();
   }

@@ -23,16 +23,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command line tool that prints the transactions of a log. Reads only, and only while no
- * process has the log open; of a damaged log, all that can be read.
+ * A read-only command-line tool that prints the transactions of a log while no process has it open.
+ * If the log is corrupt, it prints the readable part.
  *
  * <pre>
  *   list DIR      one line per transaction, by id
  *   show DIR TX   one transaction, then one line per record
  * </pre>
  *
- * <p>Exit codes: 0 the log would open, 1 it would be refused (the last line says why), 2 wrong
- * usage, no log that can be read, or no such transaction.
+ * <p>The exit code is 0 if the log would open, 1 if it would not (the last line gives the reason),
+ * and 2 for invalid arguments, no readable log or an unknown transaction.
  *
  * @hidden
  */
@@ -103,7 +103,9 @@ public final class TransactionLogTool {
     return refusal.isEmpty() ? GOOD : DAMAGED;
   }
 
-  /** What opening the log would say. */
+  /**
+   * Returns the reason why the log would fail to open, or empty if it would open.
+   */
   private Optional<String> refusal(WalContents contents) {
     if (!contents.recovery().lost().isEmpty()) {
       return Optional.of(contents.recovery().verdict() + ": would not open");
@@ -163,7 +165,9 @@ public final class TransactionLogTool {
     return due == null ? "-" : due.toString();
   }
 
-  /** Names may hold any character: what would move a terminal's cursor is shown as its number. */
+  /**
+   * Formats the lock names, and escapes control characters so that they cannot affect the terminal.
+   */
   private static String locks(LogRecord r) {
     return new TreeSet<>(r.locks())
         .stream().map(TransactionLogTool::printable).collect(Collectors.joining(",", "[", "]"));
@@ -182,7 +186,9 @@ public final class TransactionLogTool {
     return shown.toString();
   }
 
-  /** The start of a body: as text where it is text, else in hexadecimal. */
+  /**
+   * Formats the start of a body as text if it is printable ASCII, and otherwise in hexadecimal.
+   */
   private static String preview(byte[] body) {
     byte[] start = Arrays.copyOf(body, Math.min(body.length, PREVIEW_BYTES));
     if (start.length == 0) {

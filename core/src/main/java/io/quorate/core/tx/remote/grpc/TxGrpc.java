@@ -77,7 +77,7 @@ public final class TxGrpc {
    * Verdict.No}. Use it only if the call has had no effect and never will.
    */
   public static StatusRuntimeException refusal(String reason) {
-    return answer(Status.FAILED_PRECONDITION, reason, TxMetadata.REFUSED, "true");
+    return verdictException(Status.FAILED_PRECONDITION, reason, TxMetadata.REFUSED, "true");
   }
 
   /**
@@ -85,7 +85,7 @@ public final class TxGrpc {
    * already done the opposite of what is requested.
    */
   public static StatusRuntimeException conflict(String fact) {
-    return answer(Status.ABORTED, fact, TxMetadata.CONFLICT, "true");
+    return verdictException(Status.ABORTED, fact, TxMetadata.CONFLICT, "true");
   }
 
   /**
@@ -100,7 +100,7 @@ public final class TxGrpc {
     }
     Duration bounded = pollAfter.compareTo(PollAfter.MAX) > 0 ? PollAfter.MAX : pollAfter;
     long millis = bounded.plusNanos(999_999).toMillis();
-    return answer(Status.ABORTED, "ongoing", TxMetadata.ONGOING, Long.toString(millis));
+    return verdictException(Status.ABORTED, "ongoing", TxMetadata.ONGOING, Long.toString(millis));
   }
 
   /**
@@ -133,15 +133,15 @@ public final class TxGrpc {
     }
     Status status = Status.fromThrowable(failure);
     Metadata trailers = Status.trailersFromThrowable(failure);
-    boolean believed =
+    boolean hasVerdictCode =
         status.getCode() == Status.Code.FAILED_PRECONDITION
             || status.getCode() == Status.Code.ABORTED;
-    // Two answers at once are none.
-    if (trailers == null || !believed || answers(trailers) != 1) {
+    // More than one verdict trailer is ambiguous, so the outcome is unknown.
+    if (trailers == null || !hasVerdictCode || countVerdictTrailers(trailers) != 1) {
       return new Verdict.Unknown(described(status, failure));
     }
-    String said = ForeignText.reason(requireNonNullElse(status.getDescription(), ""));
-    String text = said.isEmpty() ? status.getCode() + " without a reason" : said;
+    String description = ForeignText.reason(requireNonNullElse(status.getDescription(), ""));
+    String text = description.isEmpty() ? status.getCode() + " without a reason" : description;
     if (trailers.containsKey(TxMetadata.REFUSED)) {
       return new Verdict.No(text);
     } else if (trailers.containsKey(TxMetadata.CONFLICT)) {
@@ -151,13 +151,15 @@ public final class TxGrpc {
     return new Verdict.Ongoing(PollAfter.parse(millis, Duration.ofMillis(1)));
   }
 
-  private static long answers(Metadata trailers) {
+  private static long countVerdictTrailers(Metadata trailers) {
     return Stream.of(TxMetadata.REFUSED, TxMetadata.CONFLICT, TxMetadata.ONGOING)
         .filter(trailers::containsKey)
         .count();
   }
 
-  /** A status as {@code CODE: description}; where the failure is no status, what it is. */
+  /**
+   * Formats a status as {@code CODE: description}, or describes the exception if it has no gRPC status.
+   */
   private static String described(Status status, Throwable failure) {
     if (status.getCode() == Status.Code.UNKNOWN && status.getCause() != null) {
       return ForeignText.reason(failure);
@@ -167,7 +169,7 @@ public final class TxGrpc {
         description == null ? status.getCode().name() : status.getCode() + ": " + description);
   }
 
-  private static StatusRuntimeException answer(
+  private static StatusRuntimeException verdictException(
       Status status, String text, Metadata.Key<String> trailer, String value) {
     Metadata trailers = new Metadata();
     trailers.put(trailer, value);

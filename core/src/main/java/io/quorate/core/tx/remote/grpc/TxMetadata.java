@@ -10,16 +10,24 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The headers of {@link TxHeaders} as gRPC metadata, and the trailers that are answers. */
+/**
+ * The gRPC metadata keys for {@link TxHeaders} and for the trailers that carry verdicts.
+ */
 final class TxMetadata {
 
-  /** Trailer of a refusal; its value says nothing, the reason is the status' description. */
+  /**
+   * The trailer of a refusal. Its value is ignored; the status description holds the reason.
+   */
   static final Metadata.Key<String> REFUSED = key("tx-refused");
 
-  /** Trailer of a conflict; its value says nothing, the fact is the status' description. */
+  /**
+   * The trailer of a conflict. Its value is ignored; the status description holds the details.
+   */
   static final Metadata.Key<String> CONFLICT = key("tx-conflict");
 
-  /** Trailer of a participant still at work; its value is when to ask again, in milliseconds. */
+  /**
+   * The trailer of a call that is still in progress. Its value is the polling delay in milliseconds.
+   */
   static final Metadata.Key<String> ONGOING = key("tx-ongoing");
 
   private static final Map<String, Metadata.Key<String>> KEYS =
@@ -27,7 +35,9 @@ final class TxMetadata {
 
   private TxMetadata() {}
 
-  /** A key of ASCII text; names are the same in every case. */
+  /**
+   * Returns a key for ASCII values. Names are case-insensitive.
+   */
   static Metadata.Key<String> key(String name) {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
@@ -42,8 +52,10 @@ final class TxMetadata {
             });
   }
 
-  /** Whether a call says that it belongs to a transaction, rightly or not. */
-  static boolean namesBranch(Metadata headers) {
+  /**
+   * Returns whether a call has any transaction header, valid or not.
+   */
+  static boolean hasTxHeaders(Metadata headers) {
     return TxHeaders.NAMES.stream()
         .filter(name -> !name.equals(TxHeaders.IDEMPOTENCY_KEY))
         .anyMatch(name -> headers.containsKey(keyOf(name)));

@@ -16,7 +16,7 @@ final class TxServerInterceptor implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    if (!TxMetadata.namesBranch(headers)) {
+    if (!TxMetadata.hasTxHeaders(headers)) {
       return next.startCall(call, headers);
     }
     BranchRef ref;

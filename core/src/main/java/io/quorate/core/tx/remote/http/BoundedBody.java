@@ -11,13 +11,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** Collects a body up to a limit; gives up the connection on the first byte too many. */
+/**
+ * Buffers a response body, and cancels the response as soon as it exceeds a size limit.
+ */
 final class BoundedBody implements BodySubscriber<byte[]> {
   private final int bytesMax;
   private final ByteArrayOutputStream collected = new ByteArrayOutputStream();
   private final CompletableFuture<byte[]> body = new CompletableFuture<>();
 
-  // Written before any other signal, and signals come one after the other.
+  // Not volatile: onSubscribe precedes all other signals, and signals are never concurrent.
   private Flow.@Nullable Subscription subscription;
 
   private BoundedBody(int bytesMax) {
@@ -25,7 +27,7 @@ final class BoundedBody implements BodySubscriber<byte[]> {
   }
 
   static BodyHandler<byte[]> of(int bytesMax) {
-    return answer -> new BoundedBody(bytesMax);
+    return response -> new BoundedBody(bytesMax);
   }
 
   @Override

@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 record ConsoleActions(TxConsole.Authorizer authorizer) {
   private static final Logger LOG = LoggerFactory.getLogger(TxConsole.class);
 
-  // A cancellation stores both in one text of limited length, with the name at its end.
+  // A cancellation stores the reason and then the user name in one string of limited length, so
+  // both must fit.
   private static final int USER_LENGTH_MAX = 200;
   private static final int WHY_LENGTH_MAX = 500;
 

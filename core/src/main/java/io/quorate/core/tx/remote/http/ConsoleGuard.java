@@ -41,7 +41,9 @@ record ConsoleGuard(Set<String> hosts) {
     }
   }
 
-  /** Holds even if the application's CORS configuration admits other origins. */
+  /**
+   * Rejects cross-origin requests, even if the application's CORS configuration allows them.
+   */
   void requireSameOrigin(ConsoleRequest request) {
     Optional<String> site = request.headers().apply("Sec-Fetch-Site");
     Optional<String> origin = request.headers().apply("Origin");

@@ -21,7 +21,7 @@ import java.time.Duration;
  * Thread-safe.
  */
 public final class HttpInquiry implements Inquiry, AutoCloseable {
-  private static final int ANSWER_BYTES_MAX = 1 << 20;
+  private static final int RESPONSE_BYTES_MAX = 1 << 20;
 
   private final String base;
   private final Duration timeout;
@@ -67,14 +67,14 @@ public final class HttpInquiry implements Inquiry, AutoCloseable {
   public Finding ask(TxId tx) throws IOException, InterruptedException {
     String id = URLEncoder.encode(tx.value(), StandardCharsets.UTF_8);
     HttpRequest request = HttpRequest.newBuilder(URI.create(base + id)).timeout(timeout).build();
-    HttpResponse<byte[]> answer = client.send(request, BoundedBody.of(ANSWER_BYTES_MAX));
-    String epoch = answer.headers().firstValue(TxHeaders.EPOCH).orElse("");
-    if ((answer.statusCode() != 200 && answer.statusCode() != 404) || !epoch.matches("\\d{1,18}")) {
+    HttpResponse<byte[]> response = client.send(request, BoundedBody.of(RESPONSE_BYTES_MAX));
+    String epoch = response.headers().firstValue(TxHeaders.EPOCH).orElse("");
+    if ((response.statusCode() != 200 && response.statusCode() != 404) || !epoch.matches("\\d{1,18}")) {
       throw new IOException(
           "HTTP %d with %s \"%s\" (expected: 200 or 404, and an epoch)"
-              .formatted(answer.statusCode(), TxHeaders.EPOCH, epoch));
+              .formatted(response.statusCode(), TxHeaders.EPOCH, epoch));
     }
-    InquiryHandler.Answer found = InquiryHandler.ANSWERS.decode(answer.body());
+    InquiryHandler.Answer found = InquiryHandler.ANSWERS.decode(response.body());
     if (!found.id().equals(tx.value())) {
       throw new IOException("an answer about " + found.id() + " (expected: " + tx + ")");
     }

@@ -86,20 +86,20 @@ public final class HttpParticipant implements AutoCloseable {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException("timeout: " + timeout + " (expected: > 0)");
     }
-    CompletableFuture<HttpResponse<byte[]>> answer;
+    CompletableFuture<HttpResponse<byte[]>> response;
     try {
-      answer = client.sendAsync(request(ref, body), BoundedBody.of(config.responseBytesMax()));
+      response = client.sendAsync(request(ref, body), BoundedBody.of(config.responseBytesMax()));
     } catch (Throwable notSent) {
       return new Verdict.Unknown("not sent: " + ForeignText.reason(notSent));
     }
-    // Not the client's own timeout: before JDK 26 that one ends with the headers.
+    // The HTTP client's own timeout is not used, because before JDK 26 it does not cover the body.
     try {
-      return verdict(ref, answer.get(nanos(timeout), TimeUnit.NANOSECONDS));
+      return verdict(ref, response.get(nanos(timeout), TimeUnit.NANOSECONDS));
     } catch (TimeoutException e) {
-      answer.cancel(true);
+      response.cancel(true);
       return new Verdict.Unknown("no full answer within " + timeout);
     } catch (InterruptedException e) {
-      answer.cancel(true);
+      response.cancel(true);
       Thread.currentThread().interrupt();
       return new Verdict.Unknown("interrupted while waiting for the answer");
     } catch (ExecutionException e) {
@@ -122,22 +122,24 @@ public final class HttpParticipant implements AutoCloseable {
     return request.build();
   }
 
-  private Verdict verdict(BranchRef ref, HttpResponse<byte[]> answer) {
-    int status = answer.statusCode();
-    if (!isKnownToBeWhole(answer)) {
+  private Verdict verdict(BranchRef ref, HttpResponse<byte[]> response) {
+    int status = response.statusCode();
+    if (!isKnownToBeComplete(response)) {
       return new Verdict.Unknown("HTTP " + status + " without a length: it may be cut short");
     }
     boolean isRefusal =
         config.refusals().contains(status) || (status == 409 && !RepeatedCalls.isRepeated(ref));
-    return HttpVerdicts.parse(status, answer.headers()::firstValue, answer.body(), isRefusal);
+    return HttpVerdicts.parse(status, response.headers()::firstValue, response.body(), isRefusal);
   }
 
-  /** HTTP/1 ends a body of no stated length where the connection ends, for whatever reason. */
-  private static boolean isKnownToBeWhole(HttpResponse<?> answer) {
-    return answer.version() != HttpClient.Version.HTTP_1_1
-        || answer.statusCode() == 204
-        || answer.headers().firstValue("Content-Length").isPresent()
-        || answer.headers().firstValue("Transfer-Encoding").isPresent();
+  /**
+   * Returns whether the body is known to be complete. An HTTP/1 body without a declared length ends when the connection closes, so truncation is undetectable.
+   */
+  private static boolean isKnownToBeComplete(HttpResponse<?> response) {
+    return response.version() != HttpClient.Version.HTTP_1_1
+        || response.statusCode() == 204
+        || response.headers().firstValue("Content-Length").isPresent()
+        || response.headers().firstValue("Transfer-Encoding").isPresent();
   }
 
   private static long nanos(Duration timeout) {

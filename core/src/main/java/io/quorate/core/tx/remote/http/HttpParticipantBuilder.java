@@ -110,7 +110,7 @@ public final class HttpParticipantBuilder {
    */
   public HttpParticipantBuilder header(String name, Supplier<String> value) {
     requireNonNull(value, "value");
-    // The client checks which names it does not allow.
+    // Throws for header names that the JDK's client restricts.
     HttpRequest.newBuilder().header(name, "x");
     if (TxHeaders.NAMES.stream().anyMatch(name::equalsIgnoreCase)
         || name.equalsIgnoreCase("Content-Type")) {
@@ -183,7 +183,7 @@ public final class HttpParticipantBuilder {
     return HttpClient.newBuilder()
         .connectTimeout(connectTimeout)
         .followRedirects(HttpClient.Redirect.NEVER)
-        // Without TLS, version 2 means an upgrade that some servers answer by dropping the body.
+        // Without TLS, HTTP/2 needs an upgrade request, whose body some servers drop.
         .version(secure ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1)
         .build();
   }

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** What {@link HttpParticipantBuilder} has checked. */
+/**
+ * The validated settings of an {@link HttpParticipantBuilder}.
+ */
 record HttpParticipantConfig(
     Map<Phase, URI> targets,
     Duration timeout,

@@ -25,7 +25,9 @@ record InquiryHandler(
   static final Codec<Answer> ANSWERS = Codec.json(Answer.class);
   private static final Codec<Problem> PROBLEMS = Codec.json(Problem.class);
 
-  /** The JSON of an answer. */
+  /**
+   * The JSON body that reports a transaction's outcome.
+   */
   record Answer(
       String id,
       String outcome,
@@ -73,7 +75,9 @@ record InquiryHandler(
     }
   }
 
-  /** The JSON of a question that cannot be answered. */
+  /**
+   * The JSON body of an error response.
+   */
   record Problem(String error) {}
 
   @Override

@@ -22,7 +22,9 @@ final class JsonBodies {
     return PROBLEM.encode(new InquiryHandler.Problem(ForeignText.reason(error)));
   }
 
-  /** A form on a foreign web page can post to this server too, but not with this content type. */
+  /**
+   * Reads a JSON request body. Requiring its content type prevents CSRF, because an HTML form cannot send it.
+   */
   static <T> T read(@Nullable String type, InputStream in, Codec<T> codec) throws IOException {
     if (type == null || !type.split(";", 2)[0].strip().equalsIgnoreCase("application/json")) {
       throw new AdminException(415, "Content-Type: " + type + " (expected: application/json)");

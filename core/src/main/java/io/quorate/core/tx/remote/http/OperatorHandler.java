@@ -33,23 +33,24 @@ record OperatorHandler(Operator operator, HttpHandler console) implements HttpHa
       if (RequestPath.below(exchange).matches("console(/.*)?")) {
         console.handle(exchange);
       } else {
-        answer(exchange);
+        respond(exchange);
       }
     } finally {
       exchange.close();
     }
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void respond(HttpExchange exchange) throws IOException {
     byte[] json;
     int status = 200;
     try {
-      json = answerTo(exchange);
+      json = route(exchange);
     } catch (IOException disconnected) {
       throw disconnected;
     } catch (Throwable failed) {
       AdminException failure = AdminException.of(failed);
-      // Here only a command conflicts with a state; a query of a closed log is a server error.
+      // Only a command can conflict with a transaction's state. Querying a closed log is a server
+      // error.
       status =
           failure.status() == 409 && !(failed instanceof AdminException) ? 500 : failure.status();
       if (status == 500) {
@@ -68,7 +69,7 @@ record OperatorHandler(Operator operator, HttpHandler console) implements HttpHa
     ParticipantHandler.bytes(exchange, status, "application/json", json);
   }
 
-  private byte[] answerTo(HttpExchange exchange) throws IOException {
+  private byte[] route(HttpExchange exchange) throws IOException {
     String below = RequestPath.below(exchange);
     int slash = below.indexOf('/');
     String what = slash < 0 ? below : below.substring(0, slash);

@@ -22,12 +22,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON of {@link OperatorHandler}. Payloads are not in it: they may hold confidential data of
- * the callers.
+ * The request and response bodies of {@link OperatorHandler}. Responses omit payloads, which may be confidential.
  */
 final class OperatorJson {
 
-  /** How many of a transaction's records are shown: the latest. */
+  /**
+   * The maximum number of records shown for a transaction. Older ones are omitted.
+   */
   static final int RECORDS_MAX = 1_000;
 
   static final Codec<Heads> HEADS = Codec.json(Heads.class);
@@ -42,7 +43,9 @@ final class OperatorJson {
 
   private OperatorJson() {}
 
-  /** What to decide about a branch. */
+  /**
+   * A request to resolve a parked branch.
+   */
   record ToResolve(
       String branch, Resolution.Action action, String by, String why, Optional<String> result) {
     Command toCommand(TxId tx) {
@@ -62,7 +65,9 @@ final class OperatorJson {
     return encoded.map(text -> text.getBytes(UTF_8));
   }
 
-  /** Which parked branches to retry: those that meet all conditions given. */
+  /**
+   * A filter that selects the parked branches to retry. All given conditions must match.
+   */
   record ToRetry(
       Optional<String> definition,
       Optional<String> branch,
@@ -79,7 +84,9 @@ final class OperatorJson {
   /** How many branches are retried. */
   record Retried(int retried) {}
 
-  /** Who undoes or retries, and why. */
+  /**
+   * The operator's name and reason in a cancel or retry-all request.
+   */
   record ToCancel(String by, String why) {
     Command toCommand(TxId tx) {
       return new Command(tx, Action.CANCEL, Optional.empty(), Optional.empty(), by, why);
@@ -87,9 +94,8 @@ final class OperatorJson {
   }
 
   /**
-   * A page.
-   *
-   * @param next what to continue behind; absent on the last page
+   * A page of transactions.
+   * @param next the cursor for the next page; absent on the last page
    */
   record Heads(List<Head> transactions, @Nullable String next) {}
 
@@ -103,7 +109,9 @@ final class OperatorJson {
     }
   }
 
-  /** A transaction's last record. */
+  /**
+   * A transaction's status as of its last record.
+   */
   record Head(
       String id,
       String status,
@@ -115,7 +123,7 @@ final class OperatorJson {
     static Head of(TxHead head) {
       return new Head(
           head.tx().value(),
-          small(head.status()),
+          lowerCase(head.status()),
           head.seq() + 1,
           head.due(),
           head.epoch(),
@@ -124,7 +132,9 @@ final class OperatorJson {
     }
   }
 
-  /** All that is known of one. */
+  /**
+   * The details of one transaction.
+   */
   record View(
       Head head,
       String protocol,
@@ -147,12 +157,14 @@ final class OperatorJson {
     }
   }
 
-  /** A transaction's state by its protocol. */
+  /**
+   * A transaction's state, as its protocol reports it.
+   */
   record Stands(InquiryHandler.Answer outcome, String direction, List<Branch> branches) {
     static Stands of(Standing standing) {
       return new Stands(
           InquiryHandler.Answer.of(standing.outcome()),
-          small(standing.direction()),
+          lowerCase(standing.direction()),
           standing.branches().stream().map(Branch::of).toList());
     }
   }
@@ -170,41 +182,44 @@ final class OperatorJson {
           ForeignText.reason(branch.name()),
           branch.after().stream().map(ForeignText::reason).sorted().toList(),
           branch.undoable(),
-          small(branch.state()),
+          lowerCase(branch.state()),
           branch.attempts(),
           ForeignText.reason(branch.detail()));
     }
   }
 
-  /** One record, without what it holds. */
+  /**
+   * One log record, without its body.
+   */
   record Line(
       int seq, String kind, String force, @Nullable Instant due, List<String> locks, int bytes) {
     static Line of(LogRecord record) {
       return new Line(
           record.seq(),
-          small(record.kind()),
-          small(record.force()),
+          lowerCase(record.kind()),
+          lowerCase(record.force()),
           record.due(),
           record.locks().stream().map(ForeignText::reason).sorted().toList(),
           record.body().length);
     }
   }
 
-  /** One decision. */
+  /**
+   * One decision by an operator.
+   */
   record Decided(Instant at, String branch, String action, String by, String why) {
     static Decided of(Decision decision) {
       Resolution resolution = decision.resolution();
       return new Decided(
           decision.at(),
           ForeignText.reason(resolution.branch()),
-          small(resolution.action()),
+          lowerCase(resolution.action()),
           ForeignText.reason(resolution.by()),
           ForeignText.reason(resolution.why()));
     }
   }
 
-  /** A constant as it is written here. */
-  static String small(Enum<?> constant) {
+  static String lowerCase(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 }

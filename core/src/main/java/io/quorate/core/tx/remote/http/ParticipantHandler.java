@@ -28,15 +28,15 @@ record ParticipantHandler(BranchHandler handler, int bodyBytesMax) implements Ht
   @Override
   public void handle(HttpExchange exchange) throws IOException {
     try {
-      answer(exchange);
+      respond(exchange);
     } finally {
-      // An exchange without an answer is closed with its connection: for the caller the result is
+      // If no response was sent, this closes the connection, and the caller treats the outcome as
       // unknown.
       exchange.close();
     }
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void respond(HttpExchange exchange) throws IOException {
     if (!exchange.getRequestMethod().equals("POST")) {
       exchange.getResponseHeaders().set("Allow", "POST");
       text(exchange, 405, exchange.getRequestMethod() + " (expected: POST)");
@@ -60,7 +60,7 @@ record ParticipantHandler(BranchHandler handler, int bodyBytesMax) implements Ht
     Verdict verdict;
     try {
       verdict = trace.wrap(() -> handler.handle(ref, body)).call();
-    } catch (Throwable thrown) { // an Error too: the caller must get an answer
+    } catch (Throwable thrown) { // Even after an Error, the caller must get a response.
       if (thrown instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }

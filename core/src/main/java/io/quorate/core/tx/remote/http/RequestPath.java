@@ -4,11 +4,15 @@ import com.sun.net.httpserver.HttpExchange;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** What a request names. An id may hold slashes, so a path is not cut into pieces. */
+/**
+ * Parses request paths. They are not split into segments, because an ID may contain slashes.
+ */
 final class RequestPath {
   private RequestPath() {}
 
-  /** What follows the context's path, as it was sent; without a slash in front. */
+  /**
+   * Returns the raw path after the context's path, without a leading slash.
+   */
   static String below(HttpExchange exchange) {
     String path = exchange.getRequestURI().getRawPath();
     String context = exchange.getHttpContext().getPath();
@@ -16,11 +20,13 @@ final class RequestPath {
     if (context.endsWith("/")) {
       return below;
     }
-    // A context "/tx" is asked for "/txt" too.
+    // The server matches by prefix, so the context "/tx" also receives "/txt".
     return below.startsWith("/") ? below.substring(1) : "";
   }
 
-  /** Not {@code URLDecoder}: that one is for forms, and would turn a plus sign into a space. */
+  /**
+   * Decodes percent-encoding. {@code URLDecoder} is meant for forms, and would turn a plus sign into a space.
+   */
   static String decoded(String raw) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(raw.length());
     for (int i = 0; i < raw.length(); i++) {

@@ -6,18 +6,19 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The parameters of a request, each once. */
+/**
+ * The query parameters of a request, each of which may occur only once.
+ */
 record RequestQuery(Map<String, String> values) {
   RequestQuery {
     values = Map.copyOf(values);
   }
 
   /**
-   * Reads a query.
-   *
-   * @param raw as it was sent; {@code null} for none
-   * @param names the parameters that are known here
-   * @throws IllegalArgumentException for one that is not, or is there twice; names it
+   * Parses a query string.
+   * @param raw the percent-encoded query, or {@code null} if there is none
+   * @param names the allowed parameters
+   * @throws IllegalArgumentException if a parameter is unknown or repeated
    */
   static RequestQuery of(@Nullable String raw, Set<String> names) {
     Map<String, String> values = new HashMap<>();

@@ -25,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.helpers.NOPLogger;
 
 /**
- * An error in the middle of an append: before its record is written it has changed nothing, and
- * behind that nothing is written any more. Never are memory and journal of two minds.
+ * Injects errors into appends. An error before the record is written must change nothing. An error after that must disable the log, because memory no longer matches the journal.
  */
 class BrokenTableTest {
   @TempDir Path root;
@@ -37,27 +36,31 @@ class BrokenTableTest {
               WalConfig.defaults()
                   .segmentBytes(256 << 10)
                   .freeBytesMin(0)
-                  .idleAfter(Duration.ofMinutes(1))); // No seal moves the end of the log.
+                  .idleAfter(Duration.ofMinutes(1))); // No idle seal shifts positions.
 
-  /** What has ended now is still remembered when the log is opened with the real time. */
+  /**
+   * Far in the future, so that finished transactions have not expired when the log reopens on the real clock.
+   */
   private static final Instant LATER = Instant.parse("2999-01-01T00:00:00Z");
 
   private static final TxId TX = new TxId("t");
   private static final Epoch EPOCH = new Epoch("node-1", 1);
-  private static final LogRecord BEGIN = taking(0, Kind.BEGIN, "a");
-  private static final LogRecord STEP = taking(1, Kind.STEP, "b");
-  private static final LogRecord END = taking(2, Kind.END);
+  private static final LogRecord BEGIN = recordWithLocks(0, Kind.BEGIN, "a");
+  private static final LogRecord STEP = recordWithLocks(1, Kind.STEP, "b");
+  private static final LogRecord END = recordWithLocks(2, Kind.END);
 
-  private static LogRecord taking(int seq, Kind kind, String... locks) {
+  private static LogRecord recordWithLocks(int seq, Kind kind, String... locks) {
     return new LogRecord(TX, seq, kind, Force.FORCED, null, Set.of(locks), new byte[] {1});
   }
 
-  /** A list that works a number of times. */
-  private static final class Fused extends AbstractList<LogRecord> {
+  /**
+   * A list that throws after a given number of reads.
+   */
+  private static final class FailingList extends AbstractList<LogRecord> {
     private final List<LogRecord> records;
     private int left;
 
-    Fused(List<LogRecord> records, int left) {
+    FailingList(List<LogRecord> records, int left) {
       this.records = records;
       this.left = left;
     }
@@ -77,12 +80,12 @@ class BrokenTableTest {
   }
 
   /** A table over a real log. */
-  private static final class Home implements AutoCloseable {
+  private static final class Fixture implements AutoCloseable {
     final WriteAheadLog wal;
     final Journal journal;
     final Table table;
 
-    Home(Path directory) {
+    Fixture(Path directory) {
       wal = WriteAheadLog.open(directory, CONFIG.wal());
       journal = new Journal(wal);
       LogClock clock = new LogClock(() -> 0, LATER, LATER, time -> {});
@@ -107,33 +110,33 @@ class BrokenTableTest {
   }
 
   /**
-   * Breaks an append at every use of its records, until it works; returns how often it was told.
+   * Fails an append at each access to its records in turn, and returns how many failures were indeterminate.
    */
-  private int breakEverywhere(String name, List<LogRecord> before, LogRecord... broken)
+  private int failAtEveryAccess(String name, List<LogRecord> before, LogRecord... broken)
       throws Exception {
     int indeterminate = 0;
     for (int at = 0; ; at++) {
       Path directory = root.resolve(name + "-" + at);
-      try (Home home = new Home(directory)) {
+      try (Fixture fixture = new Fixture(directory)) {
         if (!before.isEmpty()) {
-          home.append(before, before);
+          fixture.append(before, before);
         }
-        long written = home.journal.next();
+        long written = fixture.journal.next();
         try {
-          home.append(List.of(broken), new Fused(List.of(broken), at));
+          fixture.append(List.of(broken), new FailingList(List.of(broken), at));
           return indeterminate;
         } catch (OutOfMemoryError early) {
-          assertThat(home.journal.next()).as("nothing was written").isEqualTo(written);
-          home.append(broken);
+          assertThat(fixture.journal.next()).as("nothing was written").isEqualTo(written);
+          fixture.append(broken);
         } catch (IndeterminateException late) {
           indeterminate++;
           assertThat(late).hasRootCauseMessage("drill").hasMessageContaining("open it again");
-          long once = home.journal.next();
+          long once = fixture.journal.next();
           assertThat(once).as("it was written").isGreaterThan(written);
-          assertThatThrownBy(() -> home.append(broken))
+          assertThatThrownBy(() -> fixture.append(broken))
               .isInstanceOfAny(LogUnavailableException.class, SequenceConflictException.class);
-          assertThat(home.journal.next()).as("and is not written again").isEqualTo(once);
-          assertThatThrownBy(home.journal::requireSound)
+          assertThat(fixture.journal.next()).as("and is not written again").isEqualTo(once);
+          assertThatThrownBy(fixture.journal::requireConsistent)
               .isInstanceOf(LogUnavailableException.class);
         }
       }
@@ -145,22 +148,22 @@ class BrokenTableTest {
 
   @Test
   void an_error_at_every_step_of_an_append_never_writes_a_sequence_twice() throws Exception {
-    assertThat(breakEverywhere("begin", List.of(), BEGIN, STEP)).isPositive();
-    assertThat(breakEverywhere("step", List.of(BEGIN), STEP)).isPositive();
-    assertThat(breakEverywhere("end", List.of(BEGIN, STEP), END)).isPositive();
+    assertThat(failAtEveryAccess("begin", List.of(), BEGIN, STEP)).isPositive();
+    assertThat(failAtEveryAccess("step", List.of(BEGIN), STEP)).isPositive();
+    assertThat(failAtEveryAccess("end", List.of(BEGIN, STEP), END)).isPositive();
   }
 
   @Test
-  void a_list_that_breaks_while_it_is_taken_over_has_changed_nothing() throws Exception {
+  void an_error_while_copying_the_records_changes_nothing() throws Exception {
     Path directory = root.resolve("given");
     try (FileTransactionLog log = FileTransactionLog.open(directory, CONFIG)) {
       Epoch epoch = log.acquire("node-1", Duration.ofSeconds(10));
       List<LogRecord> records = List.of(BEGIN, STEP);
       int broken = 0;
       for (boolean taken = false; !taken; broken++) {
-        Fused fused = new Fused(records, broken);
+        FailingList failing = new FailingList(records, broken);
         try {
-          log.append(epoch, fused);
+          log.append(epoch, failing);
           taken = true;
         } catch (OutOfMemoryError early) {
           assertThat(log.read(TX)).isEmpty();
@@ -172,13 +175,13 @@ class BrokenTableTest {
   }
 
   @Test
-  void a_broken_log_shows_nothing_and_is_whole_again_when_it_is_opened() throws Exception {
+  void an_inconsistent_log_rejects_reads_and_writes_until_it_is_reopened() throws Exception {
     Path directory = root.resolve("whole");
     try (FileTransactionLog log = FileTransactionLog.open(directory, CONFIG)) {
       Epoch epoch = log.acquire("node-1", Duration.ofSeconds(10));
       log.append(epoch, List.of(BEGIN));
-      IndeterminateException told = log.journal().broken(new OutOfMemoryError("drill"));
-      assertThat(told).hasMessageContaining("drill");
+      IndeterminateException failure = log.journal().broken(new OutOfMemoryError("drill"));
+      assertThat(failure).hasMessageContaining("drill");
       assertThatThrownBy(() -> log.read(TX)).isInstanceOf(LogUnavailableException.class);
       assertThatThrownBy(() -> log.head(new TxId("unknown")))
           .isInstanceOf(LogUnavailableException.class);

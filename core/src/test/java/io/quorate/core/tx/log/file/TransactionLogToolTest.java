@@ -102,7 +102,7 @@ class TransactionLogToolTest {
   }
 
   @Test
-  void list_tells_where_each_transaction_stands() throws Exception {
+  void list_prints_the_status_of_each_transaction() throws Exception {
     Path directory = written();
     assertThat(run("list", directory)).isZero();
     assertThat(lines()).hasSize(2);
@@ -112,7 +112,7 @@ class TransactionLogToolTest {
   }
 
   @Test
-  void show_tells_each_record() throws Exception {
+  void show_prints_each_record() throws Exception {
     Path directory = written();
     assertThat(run("show", directory, "order-1")).isZero();
     assertThat(lines()).hasSize(3);
@@ -129,7 +129,7 @@ class TransactionLogToolTest {
   }
 
   @Test
-  void looking_changes_not_a_byte_and_takes_nothing() throws Exception {
+  void the_tool_modifies_no_file_and_creates_no_lock_file() throws Exception {
     Path directory = written();
     Files.delete(directory.resolve("owner.lock"));
     Map<String, String> before = files(directory);
@@ -153,7 +153,7 @@ class TransactionLogToolTest {
   }
 
   @Test
-  void what_a_log_would_refuse_is_said_last() throws Exception {
+  void the_last_line_explains_why_the_log_would_not_open() throws Exception {
     List<WalRecord> records = records(written());
     Path holed = root.resolve("holed");
     try (WriteAheadLog wal = WriteAheadLog.open(holed, CONFIG.wal())) {
@@ -169,7 +169,7 @@ class TransactionLogToolTest {
   }
 
   @Test
-  void a_piece_of_an_ended_transaction_is_not_shown_as_open() throws Exception {
+  void a_fragment_of_a_finished_transaction_is_not_shown_as_open() throws Exception {
     Path directory = root.resolve("part");
     List<LogRecord> first = List.of(forced("big", 0, Kind.BEGIN, "b"));
     try (WriteAheadLog wal = WriteAheadLog.open(directory, CONFIG.wal())) {
@@ -188,7 +188,7 @@ class TransactionLogToolTest {
   }
 
   @Test
-  void an_owned_log_a_missing_one_an_unknown_id_and_wrong_usage_are_told_apart() throws Exception {
+  void a_locked_log_a_missing_log_an_unknown_id_and_bad_usage_have_distinct_errors() throws Exception {
     Path directory = written();
     assertThat(run("show", directory, "order-9")).isEqualTo(2);
     assertThat(err.toString(UTF_8)).contains("no transaction order-9");

@@ -65,7 +65,9 @@ final class ByteService implements AutoCloseable {
     stopServer();
   }
 
-  /** As generated code would have it. */
+  /**
+   * A blocking stub like those that protoc generates.
+   */
   static final class Stub extends AbstractBlockingStub<Stub> {
     Stub(Channel channel, CallOptions options) {
       super(channel, options);

@@ -57,7 +57,7 @@ class GrpcParticipantTest {
 
   @BeforeEach
   void start() throws Exception {
-    bytes = new ByteService((request, answer) -> service.get().accept(request, answer));
+    bytes = new ByteService((request, response) -> service.get().accept(request, response));
   }
 
   @AfterEach
@@ -65,14 +65,14 @@ class GrpcParticipantTest {
     bytes.close();
   }
 
-  private void answering(java.util.function.Function<byte[], byte[]> work) {
+  private void respondWith(java.util.function.Function<byte[], byte[]> work) {
     service.set(
-        (request, answer) -> {
+        (request, response) -> {
           try {
-            answer.onNext(work.apply(request));
-            answer.onCompleted();
+            response.onNext(work.apply(request));
+            response.onCompleted();
           } catch (StatusRuntimeException status) {
-            answer.onError(status);
+            response.onError(status);
           }
         });
   }
@@ -87,9 +87,9 @@ class GrpcParticipantTest {
   }
 
   @Test
-  void the_branch_is_current_in_the_service_and_the_answer_is_ok() {
+  void the_service_sees_the_branch_and_its_response_becomes_ok() {
     AtomicReference<Optional<BranchRef>> seen = new AtomicReference<>();
-    answering(
+    respondWith(
         request -> {
           seen.set(TxGrpc.current());
           return request;
@@ -104,7 +104,7 @@ class GrpcParticipantTest {
   @Test
   void a_call_outside_of_a_transaction_passes_without_a_branch() {
     AtomicReference<Optional<BranchRef>> seen = new AtomicReference<>();
-    answering(
+    respondWith(
         request -> {
           seen.set(TxGrpc.current());
           return request;
@@ -115,7 +115,7 @@ class GrpcParticipantTest {
 
   @Test
   void malformed_headers_are_an_invalid_argument_and_never_reach_the_service() {
-    answering(
+    respondWith(
         request -> {
           throw new AssertionError("reached");
         });
@@ -133,7 +133,7 @@ class GrpcParticipantTest {
     TxHeaders.render(Refs.ref(Phase.CANCEL)).forEach((n, v) -> other.put(TxMetadata.key(n), v));
     Metadata extra = new Metadata();
     extra.put(TxMetadata.key("tx-epoch"), "8");
-    // Attached twice on the way, with two epochs: nobody may choose.
+    // Two values for the epoch are ambiguous, so the server must not pick one.
     var twice =
         bytes
             .stub()
@@ -146,20 +146,20 @@ class GrpcParticipantTest {
   }
 
   @Test
-  void what_a_service_says_on_purpose_comes_back_as_it_was_said() {
-    answering(request -> TxGrpc.resultOf(new Verdict.No("out of stock — 漢\nforged line")));
+  void explicit_verdicts_reach_the_client() {
+    respondWith(request -> TxGrpc.resultOf(new Verdict.No("out of stock — 漢\nforged line")));
     assertThat(call()).isEqualTo(new Verdict.No("out of stock — 漢 forged line"));
-    answering(request -> TxGrpc.resultOf(new Verdict.Conflict("confirmed")));
+    respondWith(request -> TxGrpc.resultOf(new Verdict.Conflict("confirmed")));
     assertThat(call()).isEqualTo(new Verdict.Conflict("confirmed"));
-    answering(request -> TxGrpc.resultOf(new Verdict.Ongoing(Duration.ofNanos(1_500_000_001))));
+    respondWith(request -> TxGrpc.resultOf(new Verdict.Ongoing(Duration.ofNanos(1_500_000_001))));
     assertThat(call()).isEqualTo(new Verdict.Ongoing(Duration.ofMillis(1501)));
-    answering(request -> TxGrpc.resultOf(new Verdict.Ongoing(Duration.ofDays(999_999))));
+    respondWith(request -> TxGrpc.resultOf(new Verdict.Ongoing(Duration.ofDays(999_999))));
     assertThat(call()).isEqualTo(new Verdict.Ongoing(Duration.ofHours(1)));
-    answering(request -> TxGrpc.resultOf(new Verdict.Unknown("lost the database")));
+    respondWith(request -> TxGrpc.resultOf(new Verdict.Unknown("lost the database")));
     assertThat(call()).isEqualTo(new Verdict.Unknown("UNKNOWN: lost the database"));
-    answering(request -> TxGrpc.resultOf(new Verdict.Ok(new byte[] {1})));
+    respondWith(request -> TxGrpc.resultOf(new Verdict.Ok(new byte[] {1})));
     assertThat(call()).isInstanceOf(Verdict.Ok.class);
-    answering(
+    respondWith(
         request -> {
           throw TxGrpc.refusal("");
         });
@@ -169,8 +169,8 @@ class GrpcParticipantTest {
 
   @ParameterizedTest
   @EnumSource(value = Status.Code.class, names = "OK", mode = EnumSource.Mode.EXCLUDE)
-  void a_code_alone_is_never_a_definite_answer(Status.Code code) {
-    answering(
+  void a_status_code_without_a_trailer_is_unknown(Status.Code code) {
+    respondWith(
         request -> {
           throw code.toStatus().withDescription("by somebody").asRuntimeException();
         });
@@ -179,8 +179,8 @@ class GrpcParticipantTest {
 
   @ParameterizedTest
   @EnumSource(value = Status.Code.class, names = "OK", mode = EnumSource.Mode.EXCLUDE)
-  void trailers_are_believed_on_two_codes_only(Status.Code code) {
-    answering(
+  void trailers_count_only_with_failed_precondition_or_aborted(Status.Code code) {
+    respondWith(
         request -> {
           Metadata trailers = new Metadata();
           trailers.put(TxMetadata.REFUSED, "true");
@@ -192,8 +192,8 @@ class GrpcParticipantTest {
   }
 
   @Test
-  void two_answers_at_once_are_none_and_a_time_that_is_not_understood_is_the_default() {
-    answering(
+  void conflicting_trailers_are_unknown_and_an_invalid_delay_uses_the_default() {
+    respondWith(
         request -> {
           Metadata trailers = new Metadata();
           trailers.put(TxMetadata.REFUSED, "true");
@@ -201,7 +201,7 @@ class GrpcParticipantTest {
           throw Status.ABORTED.asRuntimeException(trailers);
         });
     assertThat(call()).isEqualTo(new Verdict.Unknown("ABORTED"));
-    answering(
+    respondWith(
         request -> {
           Metadata trailers = new Metadata();
           trailers.put(TxMetadata.ONGOING, "soon");
@@ -211,9 +211,9 @@ class GrpcParticipantTest {
   }
 
   @Test
-  void a_service_that_breaks_does_not_know() {
+  void an_exception_in_the_service_is_unknown() {
     service.set(
-        (request, answer) -> {
+        (request, response) -> {
           throw new IllegalStateException("bug");
         });
     assertThat(call()).isInstanceOf(Verdict.Unknown.class);
@@ -221,9 +221,9 @@ class GrpcParticipantTest {
 
   @Test
   @Tag("repeat")
-  void an_answer_lost_after_the_effect_is_unknown() throws Exception {
+  void a_response_lost_after_the_effect_is_unknown() throws Exception {
     CountDownLatch done = new CountDownLatch(1);
-    service.set((request, answer) -> done.countDown());
+    service.set((request, response) -> done.countDown());
     FutureTask<Verdict> call = new FutureTask<>(this::call);
     Thread.ofVirtual().start(call);
     assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
@@ -257,7 +257,7 @@ class GrpcParticipantTest {
     BlockingQueue<Long> left = new LinkedBlockingQueue<>();
     CountDownLatch cancelled = new CountDownLatch(1);
     service.set(
-        (request, answer) -> {
+        (request, response) -> {
           left.add(Context.current().getDeadline().timeRemaining(TimeUnit.MILLISECONDS));
           Context.current().addListener(context -> cancelled.countDown(), Runnable::run);
         });
@@ -272,14 +272,14 @@ class GrpcParticipantTest {
         .asInstanceOf(type(Verdict.Unknown.class))
         .satisfies(unknown -> assertThat(unknown.cause()).startsWith("DEADLINE_EXCEEDED"));
     assertThatIllegalArgumentException().isThrownBy(() -> call(Duration.ZERO));
-    answering(request -> request);
+    respondWith(request -> request);
     assertThat(call(Duration.ofSeconds(Long.MAX_VALUE))).isInstanceOf(Verdict.Ok.class);
   }
 
   @Test
-  void an_interrupt_is_kept() throws Exception {
+  void an_interrupted_call_preserves_the_interrupt_status() throws Exception {
     CountDownLatch called = new CountDownLatch(1);
-    service.set((request, answer) -> called.countDown());
+    service.set((request, response) -> called.countDown());
     FutureTask<Boolean> call =
         new FutureTask<>(
             () -> call() instanceof Verdict.Unknown && Thread.currentThread().isInterrupted());
@@ -290,8 +290,8 @@ class GrpcParticipantTest {
   }
 
   @Test
-  void what_the_callers_own_code_throws_after_the_answer_is_unknown() {
-    answering(request -> request);
+  void an_exception_in_client_code_after_the_response_is_unknown() {
+    respondWith(request -> request);
     Verdict verdict =
         GrpcParticipant.of(bytes.stub())
             .call(
@@ -305,8 +305,8 @@ class GrpcParticipantTest {
   }
 
   @Test
-  void an_answer_too_large_is_unknown() {
-    answering(request -> new byte[100_000]);
+  void an_oversized_response_is_unknown() {
+    respondWith(request -> new byte[100_000]);
     Verdict verdict =
         GrpcParticipant.of(bytes.stub().withMaxInboundMessageSize(1000))
             .call(REF, TIMEOUT, stub -> stub.call(new byte[0]));
@@ -316,9 +316,9 @@ class GrpcParticipantTest {
   }
 
   @Test
-  void trace_headers_travel_along_unless_somebody_else_has_set_them() {
+  void trace_headers_are_propagated_unless_already_set() {
     BlockingQueue<Metadata> sent = new LinkedBlockingQueue<>();
-    answering(request -> request);
+    respondWith(request -> request);
     var stub = bytes.stub().withInterceptors(new Capturing(sent));
     var traced = GrpcParticipant.of(stub).trace(ref -> Map.of("traceparent", "00-mine"));
     traced.call(REF, TIMEOUT, s -> s.call(new byte[0]));

@@ -36,11 +36,12 @@ class HttpParticipantTest {
 
   @Test
   void a_call_is_a_post_with_the_headers_of_the_contract() throws Exception {
-    // The server hangs up after each answer: unless it says so, the second call may meet that.
-    String answer = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
-    try (RawServer server = RawServer.saying(answer);
+    // The server closes each connection. Without the header, the second call could reuse a closed
+    // one.
+    String response = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
+    try (RawServer server = RawServer.responding(response);
         HttpParticipant participant =
-            patient(server.uri().resolve("/stock/"))
+            withLongTimeouts(server.uri().resolve("/stock/"))
                 .path(Phase.CANCEL, "/undo?v=2")
                 .contentType("application/json")
                 .header("Authorization", () -> "Bearer t")
@@ -68,15 +69,15 @@ class HttpParticipantTest {
   }
 
   @Test
-  void the_span_that_is_current_travels_along() throws Exception {
+  void the_current_span_is_propagated() throws Exception {
     SpanContext span =
         SpanContext.create(
             "0123456789abcdef0123456789abcdef",
             "0123456789abcdef",
             TraceFlags.getSampled(),
             TraceState.getDefault());
-    try (RawServer server = RawServer.saying("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
-        HttpParticipant participant = patient(server.uri()).build();
+    try (RawServer server = RawServer.responding("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
+        HttpParticipant participant = withLongTimeouts(server.uri()).build();
         var inSpan = Context.root().with(Span.wrap(span)).makeCurrent()) {
       participant.call(Refs.ref(Phase.TRY), BODY);
       assertThat(server.requests().get(0))
@@ -86,8 +87,8 @@ class HttpParticipantTest {
 
   @ParameterizedTest
   @ValueSource(ints = {200, 201, 202, 206, 299})
-  void two_hundreds_are_ok_with_the_body(int status) throws Exception {
-    Verdict verdict = told("HTTP/1.1 " + status + " X\r\nContent-Length: 3\r\n\r\nabc");
+  void a_2xx_status_is_ok_with_the_body_as_result(int status) throws Exception {
+    Verdict verdict = verdictFor("HTTP/1.1 " + status + " X\r\nContent-Length: 3\r\n\r\nabc");
     assertThat(verdict)
         .asInstanceOf(type(Verdict.Ok.class))
         .satisfies(ok -> assertThat(ok.result()).asString().isEqualTo("abc"));
@@ -95,22 +96,22 @@ class HttpParticipantTest {
 
   @Test
   void no_content_is_ok_with_no_bytes() throws Exception {
-    assertThat(told("HTTP/1.1 204 No Content\r\n\r\n"))
+    assertThat(verdictFor("HTTP/1.1 204 No Content\r\n\r\n"))
         .asInstanceOf(type(Verdict.Ok.class))
         .satisfies(ok -> assertThat(ok.result()).isEmpty());
   }
 
   @Test
-  void a_chunked_body_is_whole_when_its_last_chunk_came() throws Exception {
+  void a_chunked_body_is_complete_only_with_its_last_chunk() throws Exception {
     String head = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n";
-    assertThat(told(head + "3\r\nabc\r\n0\r\n\r\n")).isInstanceOf(Verdict.Ok.class);
-    assertThat(told(head + "3\r\nabc\r\n")).isInstanceOf(Verdict.Unknown.class);
+    assertThat(verdictFor(head + "3\r\nabc\r\n0\r\n\r\n")).isInstanceOf(Verdict.Ok.class);
+    assertThat(verdictFor(head + "3\r\nabc\r\n")).isInstanceOf(Verdict.Unknown.class);
   }
 
   @Test
-  void a_refusal_is_no_with_its_reason_on_one_bounded_line() throws Exception {
+  void a_refusal_has_its_reason_truncated_to_one_line() throws Exception {
     assertThat(
-            told(
+            verdictFor(
                 "HTTP/1.1 409 Conflict\r\n"
                     + "Tx-Refused: true\r\n"
                     + "Content-Length: 12\r\n\r\n"
@@ -118,23 +119,23 @@ class HttpParticipantTest {
                     + "of stk\n"))
         .isEqualTo(new Verdict.No("out  of stk"));
     assertThat(
-            told(
+            verdictFor(
                 "HTTP/1.1 409 Conflict\r\nTx-Refused: true\r\nContent-Length: 900\r\n\r\n"
                     + "x".repeat(900)))
         .asInstanceOf(type(Verdict.No.class))
         .satisfies(no -> assertThat(no.reason()).hasSize(500).endsWith("x…"));
-    assertThat(told("HTTP/1.1 409 Conflict\r\nTx-Refused: true\r\nContent-Length: 0\r\n\r\n"))
+    assertThat(verdictFor("HTTP/1.1 409 Conflict\r\nTx-Refused: true\r\nContent-Length: 0\r\n\r\n"))
         .isEqualTo(new Verdict.No("HTTP 409 without a reason"));
   }
 
   @Test
-  void a_conflict_is_told_from_a_refusal_by_its_header() throws Exception {
-    assertThat(told("HTTP/1.1 409 Conflict\r\ntx-conflict: true\r\nContent-Length: 4\r\n\r\nheld"))
+  void a_header_distinguishes_a_conflict_from_a_refusal() throws Exception {
+    assertThat(verdictFor("HTTP/1.1 409 Conflict\r\ntx-conflict: true\r\nContent-Length: 4\r\n\r\nheld"))
         .isEqualTo(new Verdict.Conflict("held"));
   }
 
   @Test
-  void too_early_is_ongoing_for_as_long_as_the_participant_says() throws Exception {
+  void status_425_is_ongoing_with_the_retry_after_delay() throws Exception {
     assertThat(tooEarly("")).isEqualTo(Duration.ofSeconds(1));
     assertThat(tooEarly("Retry-After: 7\r\n")).isEqualTo(Duration.ofSeconds(7));
     assertThat(tooEarly("Retry-After: 0\r\n")).isEqualTo(Duration.ZERO);
@@ -147,7 +148,7 @@ class HttpParticipantTest {
   }
 
   private static Duration tooEarly(String header) throws IOException {
-    Verdict verdict = told("HTTP/1.1 425 Too Early\r\n" + header + "Content-Length: 0\r\n\r\n");
+    Verdict verdict = verdictFor("HTTP/1.1 425 Too Early\r\n" + header + "Content-Length: 0\r\n\r\n");
     return ((Verdict.Ongoing) verdict).pollAfter();
   }
 
@@ -158,8 +159,8 @@ class HttpParticipantTest {
       })
   void every_other_status_is_unknown(int status) throws Exception {
     String head = "HTTP/1.1 " + status + " X\r\n";
-    String answer = status == 304 ? head + "\r\n" : head + "Content-Length: 4\r\n\r\noops";
-    assertThat(told(answer))
+    String response = status == 304 ? head + "\r\n" : head + "Content-Length: 4\r\n\r\noops";
+    assertThat(verdictFor(response))
         .asInstanceOf(type(Verdict.Unknown.class))
         .satisfies(unknown -> assertThat(unknown.cause()).contains("HTTP " + status));
   }
@@ -167,9 +168,9 @@ class HttpParticipantTest {
   @ParameterizedTest
   @ValueSource(ints = {301, 302, 303, 307, 308})
   void a_redirect_is_not_followed(int status) throws Exception {
-    try (RawServer elsewhere = RawServer.saying("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")) {
+    try (RawServer elsewhere = RawServer.responding("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")) {
       String location = "Location: " + elsewhere.uri() + "\r\n";
-      assertThat(told("HTTP/1.1 " + status + " X\r\n" + location + "Content-Length: 0\r\n\r\n"))
+      assertThat(verdictFor("HTTP/1.1 " + status + " X\r\n" + location + "Content-Length: 0\r\n\r\n"))
           .isInstanceOf(Verdict.Unknown.class);
       assertThat(elsewhere.requests()).isEmpty();
     }
@@ -178,10 +179,10 @@ class HttpParticipantTest {
   @ParameterizedTest
   @Tag("trap-50")
   @ValueSource(strings = {"200 OK", "409 Conflict", "425 Too Early"})
-  void a_body_cut_short_says_nothing(String status) throws Exception {
-    assertThat(told("HTTP/1.1 " + status + "\r\nContent-Length: 10\r\n\r\nabc"))
+  void a_truncated_body_is_unknown(String status) throws Exception {
+    assertThat(verdictFor("HTTP/1.1 " + status + "\r\nContent-Length: 10\r\n\r\nabc"))
         .isInstanceOf(Verdict.Unknown.class);
-    assertThat(told("HTTP/1.1 " + status + "\r\n\r\nabc"))
+    assertThat(verdictFor("HTTP/1.1 " + status + "\r\n\r\nabc"))
         .as("no length: nobody can tell whether it is whole")
         .asInstanceOf(type(Verdict.Unknown.class))
         .satisfies(unknown -> assertThat(unknown.cause()).contains("without a length"));
@@ -195,14 +196,14 @@ class HttpParticipantTest {
       assertThat(ask(reset.uri())).isInstanceOf(Verdict.Unknown.class);
       assertThat(reset.requests()).as("the participant has run it").isNotEmpty();
     }
-    assertThat(told("")).isInstanceOf(Verdict.Unknown.class);
-    assertThat(told("SSH-2.0-OpenSSH\r\n")).isInstanceOf(Verdict.Unknown.class);
+    assertThat(verdictFor("")).isInstanceOf(Verdict.Unknown.class);
+    assertThat(verdictFor("SSH-2.0-OpenSSH\r\n")).isInstanceOf(Verdict.Unknown.class);
   }
 
   @Test
-  void nobody_listening_is_unknown() throws Exception {
+  void a_refused_connection_is_unknown() throws Exception {
     try (Socket silent = new Socket()) {
-      // Bound and not listening: nobody else can listen there meanwhile.
+      // Binding without listening reserves a port that refuses connections.
       silent.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       assertThat(ask(URI.create("http://127.0.0.1:" + silent.getLocalPort())))
           .asInstanceOf(type(Verdict.Unknown.class))
@@ -212,7 +213,7 @@ class HttpParticipantTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\na"})
-  void the_timeout_ends_a_call_without_answer_and_one_in_the_middle_of_its_body(String sent)
+  void the_timeout_covers_both_the_headers_and_the_body(String sent)
       throws Exception {
     CountDownLatch hungUp = new CountDownLatch(1);
     try (RawServer slow =
@@ -223,11 +224,11 @@ class HttpParticipantTest {
                     out.flush();
                     assertThat(socket.getInputStream().read()).isNegative();
                   } catch (IOException reset) {
-                    // Hung up as well, before it had read all that was sent.
+                    // A reset also means that the client has closed the connection.
                   }
                   hungUp.countDown();
                 });
-        HttpParticipant participant = patient(slow.uri()).build()) {
+        HttpParticipant participant = withLongTimeouts(slow.uri()).build()) {
       // On a slow machine, a call may time out before the server has its request.
       await()
           .until(
@@ -241,7 +242,7 @@ class HttpParticipantTest {
   }
 
   @Test
-  void a_body_longer_than_allowed_is_given_up_where_it_passes_the_limit() throws Exception {
+  void an_oversized_body_is_aborted_at_the_limit() throws Exception {
     byte[] megabyte = new byte[1 << 20];
     CountDownLatch hungUp = new CountDownLatch(1);
     try (RawServer endless =
@@ -257,7 +258,7 @@ class HttpParticipantTest {
                     hungUp.countDown();
                   }
                 });
-        HttpParticipant participant = patient(endless.uri()).responseBytesMax(1000).build()) {
+        HttpParticipant participant = withLongTimeouts(endless.uri()).responseBytesMax(1000).build()) {
       assertThat(participant.call(Refs.ref(Phase.TRY), BODY))
           .isEqualTo(new Verdict.Unknown("IOException: an answer of more than 1000 bytes"));
       assertThat(hungUp.await(60, TimeUnit.SECONDS)).isTrue();
@@ -268,14 +269,14 @@ class HttpParticipantTest {
 
   private static Verdict boundedBy(int bytesMax, String body) throws IOException {
     String head = "HTTP/1.1 200 OK\r\nContent-Length: " + body.length() + "\r\n\r\n";
-    try (RawServer server = RawServer.saying(head + body);
-        HttpParticipant participant = patient(server.uri()).responseBytesMax(bytesMax).build()) {
+    try (RawServer server = RawServer.responding(head + body);
+        HttpParticipant participant = withLongTimeouts(server.uri()).responseBytesMax(bytesMax).build()) {
       return participant.call(Refs.ref(Phase.TRY), BODY);
     }
   }
 
   @Test
-  void an_interrupt_ends_the_call_and_is_kept() throws Exception {
+  void an_interrupt_aborts_the_call_and_preserves_the_interrupt_status() throws Exception {
     CountDownLatch reading = new CountDownLatch(1);
     try (RawServer silent =
             new RawServer(
@@ -283,7 +284,7 @@ class HttpParticipantTest {
                   reading.countDown();
                   socket.getInputStream().read();
                 });
-        HttpParticipant participant = patient(silent.uri()).build()) {
+        HttpParticipant participant = withLongTimeouts(silent.uri()).build()) {
       FutureTask<Boolean> call =
           new FutureTask<>(
               () ->
@@ -297,7 +298,7 @@ class HttpParticipantTest {
   }
 
   @Test
-  void closing_ends_the_calls_that_run() throws Exception {
+  void closing_aborts_calls_in_flight() throws Exception {
     CountDownLatch reading = new CountDownLatch(1);
     try (RawServer silent =
         new RawServer(
@@ -305,7 +306,7 @@ class HttpParticipantTest {
               reading.countDown();
               socket.getInputStream().read();
             })) {
-      HttpParticipant participant = patient(silent.uri()).build();
+      HttpParticipant participant = withLongTimeouts(silent.uri()).build();
       FutureTask<Verdict> call =
           new FutureTask<>(() -> participant.call(Refs.ref(Phase.TRY), BODY));
       Thread.ofVirtual().start(call);
@@ -317,10 +318,10 @@ class HttpParticipantTest {
   }
 
   @Test
-  void a_header_that_cannot_be_had_means_that_nothing_is_sent() throws Exception {
-    try (RawServer server = RawServer.saying("");
+  void nothing_is_sent_if_a_header_supplier_throws() throws Exception {
+    try (RawServer server = RawServer.responding("");
         HttpParticipant participant =
-            patient(server.uri())
+            withLongTimeouts(server.uri())
                 .header(
                     "Authorization",
                     () -> {
@@ -364,20 +365,22 @@ class HttpParticipantTest {
     }
   }
 
-  /** One whose limits outlast a pause of the machine. */
-  static HttpParticipantBuilder patient(URI base) {
-    Duration patience = Duration.ofSeconds(60);
-    return HttpParticipant.builder(base).connectTimeout(patience).timeout(patience);
+  /**
+   * Returns a builder whose timeouts are long enough for an overloaded machine.
+   */
+  static HttpParticipantBuilder withLongTimeouts(URI base) {
+    Duration timeout = Duration.ofSeconds(60);
+    return HttpParticipant.builder(base).connectTimeout(timeout).timeout(timeout);
   }
 
-  private static Verdict told(String answer) throws IOException {
-    try (RawServer server = RawServer.saying(answer)) {
+  private static Verdict verdictFor(String response) throws IOException {
+    try (RawServer server = RawServer.responding(response)) {
       return ask(server.uri());
     }
   }
 
   private static Verdict ask(URI uri) {
-    try (HttpParticipant participant = patient(uri).build()) {
+    try (HttpParticipant participant = withLongTimeouts(uri).build()) {
       return participant.call(Refs.ref(Phase.TRY), BODY);
     }
   }

@@ -16,12 +16,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A server of sockets that answers each request with bytes of the test's choice, for what no decent
- * HTTP server would do.
+ * A socket server that responds with arbitrary bytes, for testing malformed and truncated HTTP responses.
  */
 final class RawServer implements AutoCloseable {
 
-  /** What to do with a connection once a request has been read in full. */
+  /**
+   * Handles a connection after a complete request has been read.
+   */
   @FunctionalInterface
   interface Answer {
     void to(Socket socket, OutputStream out) throws IOException;
@@ -38,8 +39,10 @@ final class RawServer implements AutoCloseable {
     Thread.ofVirtual().start(this::accept);
   }
 
-  /** Answers with this text and closes the connection. */
-  static RawServer saying(String text) throws IOException {
+  /**
+   * Returns a server that responds with this text and then closes the connection.
+   */
+  static RawServer responding(String text) throws IOException {
     return new RawServer((socket, out) -> out.write(text.getBytes(ISO_8859_1)));
   }
 

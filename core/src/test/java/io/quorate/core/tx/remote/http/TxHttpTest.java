@@ -66,7 +66,7 @@ class TxHttpTest {
               throw new IllegalStateException("log unavailable");
             }));
     server.start();
-    participant = HttpParticipantTest.patient(uri("/stock")).build();
+    participant = HttpParticipantTest.withLongTimeouts(uri("/stock")).build();
   }
 
   @AfterEach
@@ -100,7 +100,7 @@ class TxHttpTest {
   }
 
   @Test
-  void each_verdict_comes_back_as_it_was_given() {
+  void every_verdict_reaches_the_client() {
     assertThat(answer(new Verdict.No("nothing left — 漢")))
         .isEqualTo(new Verdict.No("nothing left — 漢"));
     assertThat(answer(new Verdict.Conflict("confirmed")))
@@ -118,7 +118,7 @@ class TxHttpTest {
   }
 
   @Test
-  void an_answer_without_a_body_says_so_in_its_length() throws Exception {
+  void an_empty_response_has_content_length_zero() throws Exception {
     handler.set((ref, body) -> new Verdict.Ok(new byte[0]));
     HttpRequest.Builder request =
         HttpRequest.newBuilder(uri("/stock/try")).POST(HttpRequest.BodyPublishers.noBody());
@@ -133,7 +133,7 @@ class TxHttpTest {
   }
 
   @Test
-  void a_handler_that_throws_does_not_know() {
+  void an_exception_in_the_handler_is_unknown() {
     handler.set(
         (ref, body) -> {
           throw new IOException("disk");
@@ -158,7 +158,7 @@ class TxHttpTest {
         });
     String trace = "0123456789abcdef0123456789abcdef";
     try (HttpParticipant traced =
-        HttpParticipantTest.patient(uri("/stock"))
+        HttpParticipantTest.withLongTimeouts(uri("/stock"))
             .trace(ref -> Map.of("traceparent", "00-" + trace + "-0123456789abcdef-01"))
             .build()) {
       traced.call(Refs.ref(Phase.TRY), new byte[0]);
@@ -184,7 +184,7 @@ class TxHttpTest {
   }
 
   @Test
-  void what_names_no_branch_never_reaches_the_handler() throws Exception {
+  void an_invalid_request_never_reaches_the_handler() throws Exception {
     handler.set(
         (ref, body) -> {
           throw new AssertionError("reached");
@@ -245,7 +245,9 @@ class TxHttpTest {
     assertThat(raw(chunks)).doesNotContain("HTTP/1.1 200").doesNotContain("reached");
   }
 
-  /** Sends bytes, ends the sending side, and gives what comes back. */
+  /**
+   * Sends a raw request, half-closes the socket and returns the response.
+   */
   private String raw(String request) throws IOException {
     try (Socket socket =
         new Socket(InetAddress.getLoopbackAddress(), server.getAddress().getPort())) {
@@ -256,24 +258,24 @@ class TxHttpTest {
   }
 
   @Test
-  void an_inquiry_tells_every_outcome() throws Exception {
+  void an_inquiry_reports_every_kind_of_outcome() throws Exception {
     TxId id = new TxId("t");
-    told(new Outcome.Done<>(id, 1L), "{\"id\":\"t\",\"outcome\":\"done\"}");
-    told(
+    assertReported(new Outcome.Done<>(id, 1L), "{\"id\":\"t\",\"outcome\":\"done\"}");
+    assertReported(
         new Outcome.Undone<>(id, "no \"stock\"\nleft"),
         "{\"id\":\"t\",\"outcome\":\"undone\",\"why\":\"no \\\"stock\\\" left\"}");
-    told(
+    assertReported(
         new Outcome.Pending<>(id, Outcome.Direction.FORWARD, List.of("ship")),
         "{\"id\":\"t\",\"outcome\":\"pending\",\"direction\":\"forward\",\"waitingFor\":[\"ship\"]}");
-    told(
+    assertReported(
         new Outcome.Parked<>(id, "pay", "card\ud800", 5),
         "{\"id\":\"t\",\"outcome\":\"parked\",\"why\":\"card?\",\"branch\":\"pay\",\"attempts\":5}");
-    told(
+    assertReported(
         new Outcome.Hazard<>(id, List.of("a: done", "b: undone")),
         "{\"id\":\"t\",\"outcome\":\"hazard\",\"facts\":[\"a: done\",\"b: undone\"]}");
   }
 
-  private void told(Outcome<?> outcome, String json) throws Exception {
+  private void assertReported(Outcome<?> outcome, String json) throws Exception {
     outcomes.put(outcome.id(), outcome);
     var answer = get("/tx/" + outcome.id());
     assertThat(answer.statusCode()).isEqualTo(200);
@@ -282,7 +284,7 @@ class TxHttpTest {
   }
 
   @Test
-  void unknown_is_not_finished() throws Exception {
+  void an_unknown_id_is_404_and_a_failed_lookup_is_503() throws Exception {
     var answer = get("/tx/nobody");
     assertThat(answer.statusCode()).isEqualTo(404);
     assertThat(answer.body()).isEqualTo("{\"id\":\"nobody\",\"outcome\":\"unknown\"}");
@@ -292,7 +294,7 @@ class TxHttpTest {
   }
 
   @Test
-  void every_id_can_be_asked_for() throws Exception {
+  void ids_in_the_path_are_decoded_and_validated() throws Exception {
     assertThat(get("/tx/order%2F1%25%3F").body()).startsWith("{\"id\":\"order/1%?\"");
     assertThat(get("/tx/order/1+2").body()).startsWith("{\"id\":\"order/1+2\"");
     assertThat(get("/short/a").body()).startsWith("{\"id\":\"a\"");
@@ -314,14 +316,14 @@ class TxHttpTest {
   }
 
   @Test
-  void the_json_of_an_answer_is_read_by_the_same_codec() {
+  void the_inquiry_response_round_trips_as_json() {
     var answer = InquiryHandler.Answer.unknown(new TxId("a"));
     Codec<InquiryHandler.Answer> codec = Codec.json(InquiryHandler.Answer.class);
     assertThat(codec.decode(codec.encode(answer))).isEqualTo(answer);
   }
 
   @Test
-  void an_inquiry_hears_what_became_of_a_transaction_and_who_says_so() throws Exception {
+  void the_inquiry_client_receives_the_outcome_and_the_coordinators_epoch() throws Exception {
     server.createContext(
         "/led/", TxHttp.inquiry(id -> Optional.ofNullable(outcomes.get(id)), new Epoch("me", 12)));
     TxId tx = new TxId("a/1%?+&");
