@@ -33,10 +33,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a barrier promises when the database or its user does what it should not. */
+/**
+ * Barrier tests for deadlocks, corrupt rows and misuse of the garbage collector.
+ */
 public abstract class BarrierFailures extends BarrierScenarios {
 
-  /** Whether the one other call under way, made by {@code thread}, waits for a lock. */
+  /**
+   * Returns whether the only other call in flight, which runs on {@code thread}, is waiting for a lock.
+   */
   protected abstract boolean isBlocked(Thread thread) throws SQLException;
 
   /** Waits until the call on {@code thread} waits for a lock, and fails if it ends instead. */
@@ -45,10 +49,14 @@ public abstract class BarrierFailures extends BarrierScenarios {
     assertThat(call).as("a call that should wait").isNotDone();
   }
 
-  /** Whether a transaction goes on, empty, after a deadlock that was swallowed. */
+  /**
+   * Returns whether a deadlock rolls the whole transaction back and lets later statements start a new one.
+   */
   protected abstract boolean deadlockRollsAllBack();
 
-  /** overtaker: the call for the same branch that gets in between and commits, if any. */
+  /**
+   * {@code overtaker} is an optional call to the same branch that commits just after the deadlock.
+   */
   @ParameterizedTest
   @CsvSource({
     "TRY,     ,        TRY",
@@ -61,10 +69,10 @@ public abstract class BarrierFailures extends BarrierScenarios {
     "CANCEL,  CANCEL,  TRY CANCEL",
     "CANCEL,  CONFIRM, TRY CONFIRM",
   })
-  void a_deadlock_the_work_swallows_never_leaves_an_effect_without_its_row(
+  void a_swallowed_deadlock_never_commits_an_effect_without_its_barrier_row(
       Phase phase, Phase overtaker, String effects) throws Exception {
     if (!deadlockRollsAllBack() && overtaker != null) {
-      return; // Its transaction holds the branch's row to the end: nobody gets in between.
+      return; // The branch's row stays locked, so no other call can intervene.
     }
     if (phase != Phase.TRY) {
       call(ref(Phase.TRY));
@@ -99,7 +107,7 @@ public abstract class BarrierFailures extends BarrierScenarios {
   }
 
   @Test
-  void a_caller_cannot_commit_what_ran_behind_a_swallowed_deadlock() throws Exception {
+  void a_caller_cannot_commit_work_done_after_a_swallowed_deadlock() throws Exception {
     if (!deadlockRollsAllBack()) {
       return;
     }
@@ -129,7 +137,7 @@ public abstract class BarrierFailures extends BarrierScenarios {
   }
 
   @Test
-  void a_refusal_behind_a_swallowed_deadlock_is_remembered_though_all_was_rolled_back()
+  void a_refusal_after_a_swallowed_deadlock_is_still_recorded()
       throws Exception {
     if (!deadlockRollsAllBack()) {
       return;
@@ -154,8 +162,7 @@ public abstract class BarrierFailures extends BarrierScenarios {
   }
 
   /**
-   * Another's transaction that a deadlock spares: it began before the one it is to collide with, as
-   * H2 wants it, and has changed more rows, as MariaDB does.
+   * A competing transaction that survives a deadlock. It is the older one, which H2 spares, and has changed more rows, which MariaDB spares.
    */
   private final class Rival implements AutoCloseable {
     private final Connection connection;
@@ -174,7 +181,9 @@ public abstract class BarrierFailures extends BarrierScenarios {
       touch(connection, two);
     }
 
-    /** Makes {@code victim} fail, where the database tells who does, and hides it. */
+    /**
+     * Causes a deadlock with {@code victim} and swallows the exception, as careless application code would.
+     */
     void deadlock(Connection victim) throws SQLException {
       touch(victim, one);
       FutureTask<Void> waiting =
@@ -230,7 +239,7 @@ public abstract class BarrierFailures extends BarrierScenarios {
 
   @ParameterizedTest
   @EnumSource(Phase.class)
-  void a_row_whose_state_is_unknown_is_refused_and_left_as_it_is(Phase phase) throws SQLException {
+  void a_row_with_an_unknown_state_causes_an_error_and_is_unchanged(Phase phase) throws SQLException {
     call(ref(Phase.TRY));
     String effects = shop.effects(ref(Phase.TRY));
     run("update " + shop.table() + " set state = 6");
@@ -243,7 +252,7 @@ public abstract class BarrierFailures extends BarrierScenarios {
   }
 
   @Test
-  void a_collection_of_the_present_or_the_future_is_refused_and_changes_nothing()
+  void garbage_collection_rejects_a_recent_or_future_cutoff()
       throws SQLException {
     call(ref(Phase.TRY));
     BarrierGc gc = BarrierGc.of(barrier);
@@ -273,7 +282,7 @@ public abstract class BarrierFailures extends BarrierScenarios {
   }
 
   @Test
-  void a_retention_forgets_what_began_before_it_and_keeps_the_rest() throws SQLException {
+  void garbage_collection_deletes_only_rows_older_than_the_retention() throws SQLException {
     Instant now = Instant.now();
     for (int hours : new int[] {100, 50, 30, 10}) {
       call(at("hours-" + hours, now.minus(Duration.ofHours(hours))));
@@ -292,8 +301,8 @@ public abstract class BarrierFailures extends BarrierScenarios {
   }
 
   @Test
-  void a_database_whose_clock_is_ahead_refuses_nothing_that_begins_later() throws SQLException {
-    // Coordinators that live in 2020: to them, this database is years ahead.
+  void a_fast_database_clock_does_not_reject_later_transactions() throws SQLException {
+    // The coordinators' clocks are in 2020, so the database's clock is years ahead.
     call(at("old", STARTED));
     assertThat(BarrierGc.of(barrier).collect(shop.dataSource(), Duration.ofHours(1), 10))
         .isEqualTo(1);

@@ -35,7 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a barrier promises when calls and the garbage collection meet. */
+/**
+ * Barrier tests for calls that race with each other and with garbage collection.
+ */
 public abstract class BarrierRaces extends BarrierStatements {
   private static final int ROUNDS = 150;
 
@@ -77,15 +79,15 @@ public abstract class BarrierRaces extends BarrierStatements {
                 for (int i = 0; i < spin; i++) {
                   Thread.onSpinWait();
                 }
-                patiently(source, ref(tx, phase, FIRST));
+                callWithRetries(source, ref(tx, phase, FIRST));
                 return null;
               });
         }
         for (Future<Void> done : threads.invokeAll(tasks)) {
           done.get(120, SECONDS);
         }
-        // Whatever is still open is settled, as a coordinator would.
-        patiently(source, ref(tx, Phase.CANCEL, FIRST));
+        // Cancels the branch if it is still reserved, as a coordinator would.
+        callWithRetries(source, ref(tx, Phase.CANCEL, FIRST));
         assertConsistent(ref(tx, Phase.TRY, FIRST), seed, confirmed, cancelled);
       }
     }
@@ -94,7 +96,9 @@ public abstract class BarrierRaces extends BarrierStatements {
     assertThat(cancelled.get()).as("rounds that cancelled").isPositive();
   }
 
-  /** The state and all effects fit one story. */
+  /**
+   * Asserts that the effects match the state of the barrier's row.
+   */
   private void assertConsistent(
       BranchRef ref, long seed, AtomicInteger confirmed, AtomicInteger cancelled)
       throws SQLException {
@@ -113,8 +117,10 @@ public abstract class BarrierRaces extends BarrierStatements {
     }
   }
 
-  /** Every answer but Unknown is an answer. */
-  private Verdict patiently(DataSource source, BranchRef ref) {
+  /**
+   * Retries a call until its verdict is definite.
+   */
+  private Verdict callWithRetries(DataSource source, BranchRef ref) {
     for (int attempt = 1; attempt <= 50; attempt++) {
       boolean inSql = (ref.hashCode() + attempt) % 2 == 0;
       Verdict verdict = inSql ? perform(source, ref) : execute(source, ref);
@@ -132,13 +138,13 @@ public abstract class BarrierRaces extends BarrierStatements {
         Connection.TRANSACTION_REPEATABLE_READ,
         Connection.TRANSACTION_SERIALIZABLE
       })
-  void a_row_collected_behind_an_old_snapshot_does_not_run_again(int isolation)
+  void a_duplicate_does_not_run_if_its_row_is_collected_after_its_snapshot(int isolation)
       throws SQLException {
     for (Phase late : Phase.values()) {
       BranchRef first = ref("old-" + late, Phase.TRY, FIRST);
       BranchRef again = ref("old-" + late, late, FIRST);
       BranchRef elsewhere = ref("elsewhere-" + late, Phase.TRY, FIRST);
-      // Fresh tables, with a mark that covers nothing yet.
+      // Fresh tables reset the garbage collector's watermark.
       createTables();
       call(first);
       String effects = shop.effects(first);
@@ -159,7 +165,9 @@ public abstract class BarrierRaces extends BarrierStatements {
     }
   }
 
-  /** Whether the work did not run: the call is too old, or the database asks to begin again. */
+  /**
+   * Returns whether the call was rejected, as too old or with a serialization failure.
+   */
   private boolean refused(Connection connection, BranchRef ref) throws SQLException {
     try {
       return call(connection, ref) instanceof BarrierResult.TooOld;
@@ -192,7 +200,7 @@ public abstract class BarrierRaces extends BarrierStatements {
   }
 
   @Test
-  void collection_goes_in_batches_and_the_mark_never_back() throws SQLException {
+  void collection_works_in_batches_and_its_watermark_never_decreases() throws SQLException {
     for (int i = 0; i < 10; i++) {
       TxId tx = new TxId("tx-" + i);
       call(new BranchRef(tx, "stock", Phase.TRY, 1, FIRST, STARTED.plusSeconds(i)));
@@ -258,7 +266,7 @@ public abstract class BarrierRaces extends BarrierStatements {
   }
 
   @Test
-  void a_try_in_flight_is_not_forgotten_by_a_collection_that_overtakes_it() throws Exception {
+  void a_try_in_flight_during_a_collection_takes_effect_once() throws Exception {
     try (Connection connection = shop.dataSource().getConnection();
         ExecutorService thread = Executors.newSingleThreadExecutor()) {
       connection.setAutoCommit(false);
@@ -289,7 +297,7 @@ public abstract class BarrierRaces extends BarrierStatements {
   }
 
   @Test
-  void a_zombie_coordinator_changes_nothing_behind_its_successor() throws Exception {
+  void a_stale_coordinator_has_no_effect_after_its_successor_has_called() throws Exception {
     Epoch successor = new Epoch("second", 8);
     execute(shop.dataSource(), ref("t", Phase.TRY, FIRST));
     execute(shop.dataSource(), ref("t", Phase.CANCEL, successor));
@@ -303,12 +311,12 @@ public abstract class BarrierRaces extends BarrierStatements {
   int collectAll(Instant startedBefore) throws SQLException {
     int all = 0;
     for (int got = 1; got > 0; all += got) {
-      got = collectPatiently(startedBefore);
+      got = collectWithRetries(startedBefore);
     }
     return all;
   }
 
-  private int collectPatiently(Instant startedBefore) throws SQLException {
+  private int collectWithRetries(Instant startedBefore) throws SQLException {
     for (int attempt = 1; ; attempt++) {
       try {
         return BarrierGc.of(barrier).collect(shop.dataSource(), startedBefore, 1);

@@ -33,7 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a barrier promises, on any database; one call at a time. */
+/**
+ * Barrier tests with sequential calls, shared by all databases.
+ */
 public abstract class BarrierScenarios {
   static final Instant STARTED = Instant.parse("2020-11-01T00:00:00Z");
   static final Epoch FIRST = new Epoch("first", 7);
@@ -41,7 +43,9 @@ public abstract class BarrierScenarios {
   Shop shop;
   Barrier barrier;
 
-  /** A database with room for a table of its own. */
+  /**
+   * Returns a database in which the test may create tables.
+   */
   protected abstract DataSource dataSource() throws SQLException;
 
   protected abstract Barrier barrier(String table);
@@ -66,7 +70,9 @@ public abstract class BarrierScenarios {
     return ref("order/1", phase, FIRST);
   }
 
-  /** Runs one call in a transaction of its own; the work leaves a trace and answers its phase. */
+  /**
+   * Runs one call in its own transaction. The work records its effect and returns its phase.
+   */
   BarrierResult<String> call(BranchRef ref) throws SQLException {
     try (Connection connection = shop.dataSource().getConnection()) {
       connection.setAutoCommit(false);
@@ -98,7 +104,9 @@ public abstract class BarrierScenarios {
         });
   }
 
-  /** How a branch came where it is. */
+  /**
+   * The calls that bring a branch into each state.
+   */
   enum History {
     NONE,
     TRIED(Phase.TRY),
@@ -113,7 +121,9 @@ public abstract class BarrierScenarios {
     }
   }
 
-  /** state: what the row holds afterwards; effects: the phases whose work has run, ever. */
+  /**
+   * {@code state} is the row's final state, and {@code effects} lists all phases whose work has run.
+   */
   @ParameterizedTest
   @CsvSource({
     "NONE,             TRY,     Ran,         1, TRY",
@@ -132,7 +142,7 @@ public abstract class BarrierScenarios {
     "CANCELLED_BEFORE, CONFIRM, Conflict,    4, ''",
     "CANCELLED_BEFORE, CANCEL,  Duplicate,   4, ''",
   })
-  void every_call_meets_every_state_as_the_table_says(
+  void every_phase_in_every_state_follows_the_transition_table(
       History history, Phase phase, String result, int state, String effects) throws SQLException {
     for (Phase before : history.phases) {
       call(ref(before));
@@ -174,7 +184,7 @@ public abstract class BarrierScenarios {
   }
 
   @Test
-  void duplicates_get_the_answer_of_the_first_time() throws SQLException {
+  void duplicates_return_the_stored_result() throws SQLException {
     byte[] large = new byte[1 << 20];
     new Random(3).nextBytes(large);
     byte[] every = new byte[256];
@@ -205,7 +215,7 @@ public abstract class BarrierScenarios {
   }
 
   @Test
-  void verdicts_say_what_a_coordinator_may_conclude() throws SQLException {
+  void barrier_results_map_to_the_correct_verdicts() throws SQLException {
     DataSource source = shop.dataSource();
     assertThat(execute(source, ref("a", Phase.TRY, FIRST))).isInstanceOf(Verdict.Ok.class);
     assertThat(execute(source, ref("a", Phase.CONFIRM, FIRST))).isInstanceOf(Verdict.Ok.class);
@@ -221,7 +231,7 @@ public abstract class BarrierScenarios {
   }
 
   @Test
-  void a_refused_try_leaves_only_its_refusal_and_every_copy_is_refused_too() throws SQLException {
+  void a_refused_try_has_no_effect_and_its_duplicates_are_refused_too() throws SQLException {
     Verdict refused =
         barrier.execute(
             shop.dataSource(),
@@ -257,7 +267,7 @@ public abstract class BarrierScenarios {
   }
 
   @Test
-  void a_caller_may_go_on_after_a_refusal_and_commit_the_rest() throws SQLException {
+  void a_caller_can_commit_its_other_work_after_a_refusal() throws SQLException {
     try (Connection connection = shop.dataSource().getConnection()) {
       connection.setAutoCommit(false);
       shop.effect(connection, ref("before", Phase.TRY, FIRST));
@@ -282,7 +292,7 @@ public abstract class BarrierScenarios {
   }
 
   @Test
-  void what_fails_is_undone_and_may_be_tried_again() throws SQLException {
+  void failed_work_is_rolled_back_and_can_be_retried() throws SQLException {
     Verdict failed =
         barrier.execute(
             shop.dataSource(),
@@ -311,7 +321,7 @@ public abstract class BarrierScenarios {
   }
 
   @Test
-  void a_commit_without_an_answer_is_unknown_and_the_next_attempt_learns_the_truth()
+  void a_lost_commit_response_is_unknown_and_a_retry_resolves_it()
       throws SQLException {
     FaultyDataSource faulty = new FaultyDataSource(shop.dataSource(), () -> Duration.ZERO);
     faulty.onCommit(
@@ -357,7 +367,7 @@ public abstract class BarrierScenarios {
   }
 
   @Test
-  void a_deadlock_or_serialization_failure_is_tried_again_a_bounded_number_of_times()
+  void serialization_failures_are_retried_a_bounded_number_of_times()
       throws SQLException {
     FaultyDataSource faulty = new FaultyDataSource(shop.dataSource(), () -> Duration.ZERO);
     int[] failures = {3};
@@ -390,7 +400,7 @@ public abstract class BarrierScenarios {
   }
 
   @Test
-  void any_start_time_is_kept() throws SQLException {
+  void extreme_start_times_are_accepted() throws SQLException {
     int i = 0;
     for (Instant started : List.of(Instant.MIN.plusSeconds(1), Instant.EPOCH, Instant.MAX)) {
       TxId tx = new TxId("started-" + i++);
@@ -410,7 +420,7 @@ public abstract class BarrierScenarios {
   }
 
   @Test
-  void a_table_name_that_is_no_identifier_is_refused() {
+  void an_invalid_table_name_is_rejected() {
     for (String name :
         List.of("", "1a", "A", "a-b", "a b", "a;drop table x", "x".repeat(41), "é")) {
       assertThatIllegalArgumentException()
@@ -420,7 +430,7 @@ public abstract class BarrierScenarios {
   }
 
   @Test
-  void what_is_held_for_too_long_is_listed_in_pages_with_who_asked_last() throws SQLException {
+  void old_reservations_are_listed_in_pages_with_their_newest_epoch() throws SQLException {
     for (String tx : List.of("a", "b", "c", "d")) {
       call(ref(tx, Phase.TRY, FIRST));
     }

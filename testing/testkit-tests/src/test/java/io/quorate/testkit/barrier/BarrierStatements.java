@@ -22,14 +22,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a barrier promises for work that is all SQL: the same as for code. */
+/**
+ * Tests that work given as {@link SqlChanges} has the same guarantees as work given as a callback.
+ */
 public abstract class BarrierStatements extends BarrierFailures {
 
   private Verdict perform(DataSource source, BranchRef ref, SqlChanges work) {
     return barrier.execute(source, ref, work.answering(("did " + ref.phase()).getBytes(UTF_8)));
   }
 
-  /** As {@link #execute}, by statements. */
+  /**
+   * Like {@link #execute}, but passes the work as SQL statements.
+   */
   Verdict perform(DataSource source, BranchRef ref) {
     return perform(source, ref, shop.effect(ref));
   }
@@ -42,7 +46,7 @@ public abstract class BarrierStatements extends BarrierFailures {
     return perform(shop.dataSource(), ref);
   }
 
-  private static String words(Verdict verdict) {
+  private static String describe(Verdict verdict) {
     return verdict instanceof Verdict.Ok(byte[] answer)
         ? "Ok " + new String(answer, UTF_8)
         : verdict.toString();
@@ -50,17 +54,17 @@ public abstract class BarrierStatements extends BarrierFailures {
 
   @ParameterizedTest
   @EnumSource(History.class)
-  void statements_are_answered_as_code_is_in_every_state(History history) throws SQLException {
+  void statements_and_callbacks_give_the_same_verdicts_in_every_state(History history) throws SQLException {
     for (Phase phase : Phase.values()) {
       for (Epoch epoch : new Epoch[] {FIRST, new Epoch("older", 3), new Epoch("newer", 9)}) {
         BranchRef code = ref(phase + "-code-" + epoch.number(), phase, epoch);
         BranchRef sql = ref(phase + "-sql-" + epoch.number(), phase, epoch);
         for (Phase before : history.phases) {
-          assertThat(words(perform(ref(sql.tx().value(), before, FIRST))))
-              .isEqualTo(words(execute(shop.dataSource(), ref(code.tx().value(), before, FIRST))));
+          assertThat(describe(perform(ref(sql.tx().value(), before, FIRST))))
+              .isEqualTo(describe(execute(shop.dataSource(), ref(code.tx().value(), before, FIRST))));
         }
         for (int again = 0; again < 2; again++) {
-          assertThat(words(perform(sql))).isEqualTo(words(execute(shop.dataSource(), code)));
+          assertThat(describe(perform(sql))).isEqualTo(describe(execute(shop.dataSource(), code)));
           assertThat(shop.state(sql)).isEqualTo(shop.state(code));
           assertThat(shop.epoch(sql)).isEqualTo(shop.epoch(code));
           assertThat(shop.effects(sql)).isEqualTo(shop.effects(code));
@@ -70,7 +74,7 @@ public abstract class BarrierStatements extends BarrierFailures {
   }
 
   @Test
-  void a_statement_that_finds_nothing_refuses_the_try_and_leaves_nothing() throws SQLException {
+  void or_refuse_rolls_back_and_refuses_the_try_if_no_row_matches() throws SQLException {
     SqlChanges none =
         shop.effect(ref(Phase.TRY))
             .then("delete from " + shop.table() + "_effects where tx = ?", "nobody");
@@ -83,7 +87,7 @@ public abstract class BarrierStatements extends BarrierFailures {
   }
 
   @Test
-  void a_statement_that_changes_none_or_several_rows_fails_and_leaves_nothing()
+  void a_statement_that_does_not_change_exactly_one_row_is_rolled_back()
       throws SQLException {
     for (String which : new String[] {"id < 0", "id < 2"}) {
       String update = "update " + shop.table() + "_account set spent = spent + 1 where " + which;
@@ -99,14 +103,14 @@ public abstract class BarrierStatements extends BarrierFailures {
   }
 
   @Test
-  void nothing_to_do_leaves_the_row_alone() throws SQLException {
-    assertThat(words(perform(ref(Phase.TRY), SqlChanges.none()))).isEqualTo("Ok did TRY");
-    assertThat(words(perform(ref(Phase.CONFIRM), SqlChanges.none()))).isEqualTo("Ok did CONFIRM");
+  void empty_work_still_advances_the_barrier_row() throws SQLException {
+    assertThat(describe(perform(ref(Phase.TRY), SqlChanges.none()))).isEqualTo("Ok did TRY");
+    assertThat(describe(perform(ref(Phase.CONFIRM), SqlChanges.none()))).isEqualTo("Ok did CONFIRM");
     assertThat(shop.state(ref(Phase.TRY))).isEqualTo(2);
   }
 
   @Test
-  void a_lost_answer_to_statements_is_unknown_and_the_next_attempt_learns_the_truth()
+  void a_lost_response_to_statements_is_unknown_and_a_retry_resolves_it()
       throws SQLException {
     FaultyDataSource faulty = new FaultyDataSource(shop.dataSource(), () -> Duration.ZERO);
     faulty.onCommit(
@@ -125,7 +129,7 @@ public abstract class BarrierStatements extends BarrierFailures {
   }
 
   @Test
-  void statements_run_where_a_pool_lends_connections_with_autocommit_off() throws SQLException {
+  void statements_work_with_a_pool_that_disables_autocommit() throws SQLException {
     HikariConfig config = new HikariConfig();
     config.setDataSource(shop.dataSource());
     config.setAutoCommit(false);
@@ -133,7 +137,7 @@ public abstract class BarrierStatements extends BarrierFailures {
     try (HikariDataSource pool = new HikariDataSource(config)) {
       for (Phase phase : new Phase[] {Phase.TRY, Phase.CONFIRM, Phase.CANCEL}) {
         Verdict expected = execute(shop.dataSource(), ref("code", phase, FIRST));
-        assertThat(words(perform(pool, ref("sql", phase, FIRST)))).isEqualTo(words(expected));
+        assertThat(describe(perform(pool, ref("sql", phase, FIRST)))).isEqualTo(describe(expected));
         assertThat(shop.effects(ref("sql", phase, FIRST)))
             .isEqualTo(shop.effects(ref("code", phase, FIRST)));
         try (Connection next = pool.getConnection()) {
@@ -144,7 +148,7 @@ public abstract class BarrierStatements extends BarrierFailures {
   }
 
   @Test
-  void statements_of_what_was_forgotten_are_refused() throws SQLException {
+  void statements_of_a_garbage_collected_branch_are_rejected() throws SQLException {
     Instant now = Instant.now();
     BranchRef old =
         new BranchRef(new TxId("old"), "stock", Phase.TRY, 1, FIRST, now.minus(Duration.ofDays(3)));

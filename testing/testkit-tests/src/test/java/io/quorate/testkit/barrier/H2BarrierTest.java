@@ -25,7 +25,9 @@ final class H2BarrierTest extends BarrierRaces {
     return Barrier.h2(table);
   }
 
-  /** H2 waits for a key by inserting again and again, for a row in its transaction. */
+  /**
+   * H2 waits for a locked key by retrying the insert, and for a locked row in {@code waitForThisToEnd}.
+   */
   @Override
   protected boolean isBlocked(Thread thread) {
     return Arrays.stream(thread.getStackTrace())

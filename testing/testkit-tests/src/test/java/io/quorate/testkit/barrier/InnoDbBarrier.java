@@ -10,7 +10,9 @@ import java.sql.Statement;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 
-/** The barrier on a MariaDB, wherever it runs. */
+/**
+ * The barrier tests for MySQL and MariaDB. Subclasses supply the server.
+ */
 public abstract class InnoDbBarrier extends BarrierRaces {
   private HikariDataSource pool;
 
@@ -54,7 +56,7 @@ public abstract class InnoDbBarrier extends BarrierRaces {
   protected final boolean isBlocked(Thread thread) throws SQLException {
     try (Connection connection = dataSource().getConnection();
         Statement statement = connection.createStatement();
-        // Not information_schema.innodb_trx: that shows an old state when it is read often.
+        // information_schema.innodb_trx is cached, and stays stale while it is polled.
         ResultSet row =
             statement.executeQuery("show global status like 'Innodb_row_lock_current_waits'")) {
       row.next();

@@ -49,7 +49,9 @@ final class PostgresBarrierTest extends BarrierRaces {
     return Barrier.postgres(table);
   }
 
-  /** A statement that failed ends the transaction; whom a deadlock hits is a matter of timing. */
+  /**
+   * PostgreSQL rejects all statements after a failed one, and timing decides a deadlock's victim.
+   */
   @Override
   protected boolean deadlockRollsAllBack() {
     return false;
@@ -69,8 +71,7 @@ final class PostgresBarrierTest extends BarrierRaces {
   }
 
   /**
-   * Else a service that starts would hold up all others behind a transaction that has not committed
-   * yet.
+   * Otherwise a starting service would queue for a table lock and block all other instances.
    */
   @Test
   void creating_the_tables_again_waits_for_no_open_transaction() throws SQLException {
@@ -94,7 +95,7 @@ final class PostgresBarrierTest extends BarrierRaces {
   }
 
   @Test
-  void row_statements_and_commit_are_one_message() throws SQLException {
+  void the_barrier_row_the_statements_and_the_commit_take_one_round_trip() throws SQLException {
     FaultyDataSource counting = new FaultyDataSource(shop.dataSource(), () -> Duration.ZERO);
     for (Phase phase : new Phase[] {Phase.TRY, Phase.CONFIRM}) {
       int before = counting.statements();
@@ -103,9 +104,11 @@ final class PostgresBarrierTest extends BarrierRaces {
     }
   }
 
-  /** There a second statement does not see what was committed while the first one waited. */
+  /**
+   * At these levels, a second statement would not see rows committed while the first was waiting.
+   */
   @Test
-  void above_read_committed_a_try_goes_step_by_step() throws SQLException {
+  void above_read_committed_a_try_takes_several_round_trips() throws SQLException {
     DataSource source = at(Connection.TRANSACTION_REPEATABLE_READ, shop.dataSource());
     FaultyDataSource counting = new FaultyDataSource(source, () -> Duration.ZERO);
     for (String tx : new String[] {"a", "b"}) {
@@ -117,7 +120,7 @@ final class PostgresBarrierTest extends BarrierRaces {
   }
 
   @Test
-  void a_statement_that_failed_and_was_swallowed_is_never_answered_with_ok() throws SQLException {
+  void a_swallowed_statement_failure_is_never_reported_as_ok() throws SQLException {
     for (String answer : new String[] {"", "done"}) {
       Verdict verdict =
           barrier.execute(

@@ -13,9 +13,7 @@ import java.util.List;
 import javax.sql.DataSource;
 
 /**
- * A participant's business: accounts whose money is available, frozen or spent, and a list of all
- * that was ever done, without any key that would hide a double effect. Looks at the barrier's table
- * by itself, not through the library.
+ * A test participant with accounts whose money is available, frozen or spent. It records every effect in a table without a unique key, so that duplicates are visible, and reads the barrier's table with plain SQL.
  */
 record Shop(DataSource dataSource, String table) {
   static final int ACCOUNTS = 8;
@@ -39,12 +37,16 @@ record Shop(DataSource dataSource, String table) {
     }
   }
 
-  /** Leaves a trace and moves one unit. */
+  /**
+   * Records the call's effect and moves one unit of money.
+   */
   void effect(Connection connection, BranchRef ref) throws SQLException {
     byte[] unused = effect(ref).on(connection);
   }
 
-  /** The same as statements. */
+  /**
+   * Returns the statements that record the call's effect and move one unit of money.
+   */
   SqlChanges effect(BranchRef ref) {
     String move =
         switch (ref.phase()) {
@@ -62,7 +64,9 @@ record Shop(DataSource dataSource, String table) {
             Math.floorMod(ref.tx().hashCode(), ACCOUNTS));
   }
 
-  /** The phases that had an effect, in the order of {@link Phase}, as often as they had one. */
+  /**
+   * Returns the phases that took effect, including duplicates, in the order of {@link Phase}.
+   */
   String effects(BranchRef ref) throws SQLException {
     List<String> all = new ArrayList<>();
     for (Phase phase : Phase.values()) {
@@ -82,7 +86,9 @@ record Shop(DataSource dataSource, String table) {
     return String.join(" ", all);
   }
 
-  /** The state in the branch's row; 0: there is none. */
+  /**
+   * Returns the state code in the branch's barrier row, or 0 if there is no row.
+   */
   int state(BranchRef ref) throws SQLException {
     return (int) number("select state from " + table + " where tx = ? and branch = ?", ref);
   }
@@ -91,7 +97,9 @@ record Shop(DataSource dataSource, String table) {
     return number("select epoch from " + table + " where tx = ? and branch = ?", ref);
   }
 
-  /** All money, wherever it is, and what is frozen. */
+  /**
+   * Returns the total of all money, and the frozen part of it.
+   */
   long[] moneyAndFrozen() throws SQLException {
     try (Connection connection = dataSource.getConnection();
         Statement statement = connection.createStatement();

@@ -58,13 +58,13 @@ final class SpringBarrierTest {
   }
 
   @Test
-  void its_changes_commit_once() {
+  void changes_through_the_jdbc_client_commit_once() {
     assertThat(List.of(debit(10), debit(10))).hasOnlyElementsOfType(Verdict.Ok.class);
     assertThat(debits()).containsExactly(10);
   }
 
   @Test
-  void a_refusal_undoes_them_and_leaves_an_outer_transaction_alone() {
+  void a_refusal_rolls_back_the_work_but_not_an_outer_transaction() {
     transaction.executeWithoutResult(
         status -> {
           assertThat(debit(500)).isEqualTo(new Verdict.No("no funds"));

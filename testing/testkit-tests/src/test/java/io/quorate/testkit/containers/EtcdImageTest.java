@@ -20,11 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.testcontainers.containers.GenericContainer;
 
-/** The etcd image answers as etcd does, over its JSON gateway. */
+/**
+ * Smoke tests for the etcd container image, through its JSON gateway.
+ */
 @Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class EtcdImageTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
   private final GenericContainer<?> etcd = Containers.etcd();
   private final HttpClient http = HttpClient.newHttpClient();
@@ -41,17 +43,17 @@ final class EtcdImageTest {
   }
 
   @Test
-  void it_tells_its_version() throws Exception {
-    HttpResponse<String> answer =
+  void the_server_reports_its_version() throws Exception {
+    HttpResponse<String> response =
         http.send(
-            HttpRequest.newBuilder(uri("/version")).timeout(PATIENCE).build(),
+            HttpRequest.newBuilder(uri("/version")).timeout(TIMEOUT).build(),
             HttpResponse.BodyHandlers.ofString());
-    assertThat(answer.statusCode()).isEqualTo(200);
-    assertThat(answer.body()).containsPattern("\"etcdserver\":\"3\\.\\d+\\.\\d+\"");
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.body()).containsPattern("\"etcdserver\":\"3\\.\\d+\\.\\d+\"");
   }
 
   @Test
-  void what_was_put_is_got_and_its_version_counts_the_puts() throws Exception {
+  void a_get_returns_the_last_put_with_its_version_and_revisions() throws Exception {
     long first = revision(put("colour", "red"));
     long second = revision(put("colour", "green"));
     assertThat(second).isEqualTo(first + 1);
@@ -94,12 +96,12 @@ final class EtcdImageTest {
   private String post(String path, String body) throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(uri(path))
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .POST(HttpRequest.BodyPublishers.ofString(body))
             .build();
-    HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-    return answer.body();
+    HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    return response.body();
   }
 
   private URI uri(String path) {
@@ -110,13 +112,13 @@ final class EtcdImageTest {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static long revision(String answer) {
-    return Long.parseLong(field(answer, "revision"));
+  private static long revision(String response) {
+    return Long.parseLong(field(response, "revision"));
   }
 
-  private static String field(String answer, String name) {
-    Matcher field = Pattern.compile("\"" + name + "\":\"([^\"]*)\"").matcher(answer);
-    assertThat(field.find()).as(name + " in " + answer).isTrue();
+  private static String field(String response, String name) {
+    Matcher field = Pattern.compile("\"" + name + "\":\"([^\"]*)\"").matcher(response);
+    assertThat(field.find()).as(name + " in " + response).isTrue();
     return field.group(1);
   }
 }

@@ -7,7 +7,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.testcontainers.mariadb.MariaDBContainer;
 
-/** The barrier on the MariaDB of an image. */
+/**
+ * The barrier tests on MariaDB in a container.
+ */
 @Tag("containers")
 final class MariaDbImageBarrierTest extends InnoDbBarrier {
   private static MariaDBContainer mariaDb;
@@ -15,7 +17,8 @@ final class MariaDbImageBarrierTest extends InnoDbBarrier {
   @BeforeAll
   static void start() {
     mariaDb = new MariaDBContainer(Containers.image("mariadb"));
-    // The driver insists on TLS by default, older images have none: they would never seem ready.
+    // The driver requires TLS by default. Older images lack it, and would never pass the readiness
+    // check.
     mariaDb.withUrlParam("sslMode", "disable");
     mariaDb.start();
   }

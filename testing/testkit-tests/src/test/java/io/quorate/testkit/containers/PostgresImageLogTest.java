@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.testcontainers.postgresql.PostgreSQLContainer;
 
-/** The contract of the transaction log on the PostgreSQL of an image. */
+/**
+ * The transaction log contract on PostgreSQL in a container.
+ */
 @Tag("containers")
 final class PostgresImageLogTest extends TransactionLogContract {
   private static PostgreSQLContainer postgres;

@@ -24,16 +24,18 @@ import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.wait.strategy.LogMessageWaitStrategy;
 import org.testcontainers.postgresql.PostgreSQLContainer;
 
-/** The PostgreSQL image is durable as configured, and keeps its word when it is killed. */
+/**
+ * Tests that the PostgreSQL container has durable settings and keeps its commits when it is killed.
+ */
 @Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PostgresImageTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
   private static final String READY = ".*database system is ready to accept connections.*\\s";
 
   private final PostgreSQLContainer postgres =
       new PostgreSQLContainer(Containers.image("postgres"))
-          .withStartupTimeout(PATIENCE)
+          .withStartupTimeout(TIMEOUT)
           // Replaces the container's own command, which turns fsync off.
           .withCommand("postgres", "-c", "max_prepared_transactions=16");
 
@@ -70,7 +72,7 @@ final class PostgresImageTest {
   }
 
   @Test
-  void what_was_acknowledged_survives_a_kill() throws Exception {
+  void committed_and_prepared_transactions_survive_a_kill() throws Exception {
     try (Connection lost = connect()) {
       run(lost, "CREATE TABLE survivors (what text)", "INSERT INTO survivors VALUES ('committed')");
       run(lost, "BEGIN", "INSERT INTO survivors VALUES ('prepared')", "PREPARE TRANSACTION 'kept'");
@@ -92,15 +94,17 @@ final class PostgresImageTest {
     docker.killContainerCmd(postgres.getContainerId()).withSignal("KILL").exec();
     docker.waitContainerCmd(postgres.getContainerId()).start().awaitStatusCode();
     docker.startContainerCmd(postgres.getContainerId()).exec();
-    // Twice when it was set up, once now.
+    // The message is logged twice during the first start, and once after the restart.
     new LogMessageWaitStrategy()
         .withRegEx(READY)
         .withTimes(3)
-        .withStartupTimeout(PATIENCE)
+        .withStartupTimeout(TIMEOUT)
         .waitUntilReady(postgres);
   }
 
-  /** A restarted container has other host ports than the ones its object remembers. */
+  /**
+   * Connects to the current host port, because the cached one is stale after a restart.
+   */
   private Connection connect() throws SQLException {
     Ports.Binding[] bindings =
         postgres

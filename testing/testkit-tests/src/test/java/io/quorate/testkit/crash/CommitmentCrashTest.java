@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Atomic commitment survives whatever dies, and whenever. */
+/**
+ * Crash-point tests for the atomic commitment protocol that TCC and two-phase commit share.
+ */
 @Verifies({
   "INV-tx-A",
   "INV-tx-B",
@@ -65,7 +67,7 @@ class CommitmentCrashTest {
 
   @Tag("integration")
   @Test
-  void staged_branches_decide_together_whichever_faults_strike() {
+  void staged_commit_stays_atomic_under_faults() {
     CrashReport report = Commitments.staged(2).exhaust();
     System.out.println("staged " + report);
     assertThat(report.ends()).containsKeys("done", "undone");

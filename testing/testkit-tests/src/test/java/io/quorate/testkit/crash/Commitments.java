@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Atomic commitment among the engine's own participants. */
+/**
+ * Creates crash-point tests of atomic commitment with the simulator's stub participants.
+ */
 public final class Commitments {
   private static final Participants ANY =
       new Participants() {
@@ -49,12 +51,16 @@ public final class Commitments {
     return registered == Registration.LAZY ? points.inquiring() : points;
   }
 
-  /** So many branches, all known when it begins. */
+  /**
+   * Returns a test of a transaction whose branches are all known at its start.
+   */
   public static CrashPoints of(int branches, @Nullable Duration timeout, Registration registered) {
     return of(registered, new Opening(timeout, plans(branches), true));
   }
 
-  /** So many branches whose holding together is the decision. */
+  /**
+   * Returns a test of a staged transaction, which is committed once all its branches are prepared.
+   */
   public static CrashPoints staged(int branches) {
     return of(Registration.LAZY, Opening.staged(plans(branches)));
   }

@@ -19,20 +19,22 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** The face of the engine. */
+/**
+ * Tests the public API of {@link CrashPoints}.
+ */
 final class CrashPointsTest {
   private static final byte[] INPUT = {};
-  private static final Relay ROW = Relay.chain("a", "b");
+  private static final Relay CHAIN = Relay.chain("a", "b");
 
   @TestFactory
-  Stream<DynamicTest> a_row_survives_each_fault() {
-    return CrashPointTests.of(CrashPoints.of(ROW, INPUT).without(Fault.SLOW, Fault.PUT_ASIDE));
+  Stream<DynamicTest> a_chain_survives_each_fault() {
+    return CrashPointTests.of(CrashPoints.of(CHAIN, INPUT).without(Fault.SLOW, Fault.PUT_ASIDE));
   }
 
   @Test
-  void a_dynamic_test_of_a_fault_fails_where_the_fault_is_not_survived() {
+  void only_the_dynamic_test_for_the_mishandled_fault_fails() {
     List<String> failed = new ArrayList<>();
-    CrashPointTests.of(CrashPoints.of(ROW.with(Flaw.THROWS_AT_ONGOING), INPUT))
+    CrashPointTests.of(CrashPoints.of(CHAIN.with(Flaw.THROWS_AT_ONGOING), INPUT))
         .forEach(
             test -> {
               try {
@@ -47,7 +49,7 @@ final class CrashPointsTest {
 
   @Test
   void without_faults_there_is_one_run() {
-    CrashReport report = CrashPoints.of(ROW, INPUT).faultsMax(0).exhaust();
+    CrashReport report = CrashPoints.of(CHAIN, INPUT).faultsMax(0).exhaust();
     assertThat(report.runs()).isOne();
     assertThat(report.ends()).containsExactly(Map.entry("done", 1L));
     assertThat(report.faults()).isEmpty();
@@ -55,11 +57,11 @@ final class CrashPointsTest {
   }
 
   @Test
-  void every_place_of_one_crash_is_tried_once() {
+  void every_crash_point_is_explored_once() {
     CrashReport report =
         CrashPoints.of(Relay.chain("a"), INPUT).only(Set.of(Fault.CRASH)).crashesMax(1).exhaust();
-    // No crash; before BEGIN; after it, with the call lost, late but before the next, or at the
-    // end; before END; after END.
+    // One run has no crash. The others crash before BEGIN, after BEGIN (three runs: the call is
+    // lost, arrives before its retry, or arrives last), before END and after END.
     assertThat(report.runs()).isEqualTo(7);
     assertThat(report.crashPoints()).isEqualTo(4);
     assertThat(report.faults()).containsExactly(Map.entry(Fault.CRASH, report.runs() - 1));
@@ -68,7 +70,7 @@ final class CrashPointsTest {
   }
 
   @Test
-  void sampling_finds_a_flaw_and_leaves_out_what_it_does_not_need() {
+  void sampling_finds_a_flaw_and_shrinks_the_run() {
     CrashPoints points =
         CrashPoints.of(Relay.chain("a", "b", "c", "d", "e").with(Flaw.UNDONE_IN_ORDER), INPUT)
             .mishapsMax(5)
@@ -86,7 +88,7 @@ final class CrashPointsTest {
   }
 
   @Test
-  void sampling_a_right_protocol_finds_nothing_and_is_the_same_each_time() {
+  void sampling_a_correct_protocol_passes_and_is_reproducible() {
     CrashPoints points =
         CrashPoints.of(Relay.chain("a", "b", "c", "d", "e"), INPUT)
             .and(INPUT)
@@ -99,10 +101,10 @@ final class CrashPointsTest {
   }
 
   @Test
-  void a_protocol_that_is_not_a_function_is_found() {
+  void a_nondeterministic_protocol_is_detected() {
     int[] calls = new int[1];
     Relay drifting =
-        ROW.work(
+        CHAIN.work(
             (state, call) -> {
               calls[0]++;
               return calls[0] % 7 == 0 ? new Verdict.No("in a bad mood") : new Verdict.Ok(INPUT);
@@ -112,7 +114,9 @@ final class CrashPointsTest {
         .withMessageContaining("not a pure function");
   }
 
-  /** Money in two accounts: what the performed code works on. */
+  /**
+   * Two accounts between which the step code transfers money.
+   */
   private static final class Bank {
     final Map<String, Integer> balances = new HashMap<>();
     final Set<String> seen = new HashSet<>();
@@ -152,13 +156,13 @@ final class CrashPointsTest {
     }
 
     Relay relay() {
-      return ROW.work(
+      return CHAIN.work(
           (state, call) -> work(call.ref().branch(), call.ref().phase(), call.ref().key()));
     }
   }
 
   @Test
-  void own_code_is_performed_behind_a_barrier() {
+  void step_code_runs_behind_a_barrier() {
     Bank bank = new Bank(false);
     CrashReport report =
         CrashPoints.of(bank.relay(), INPUT).performing(bank::reset, bank::check).exhaust();
@@ -166,7 +170,7 @@ final class CrashPointsTest {
   }
 
   @Test
-  void own_code_without_a_barrier_must_be_idempotent() {
+  void step_code_without_a_barrier_must_be_idempotent() {
     Bank bank = new Bank(false);
     CrashPoints points =
         CrashPoints.of(bank.relay(), INPUT).performingUnguarded(bank::reset, bank::check);
@@ -186,9 +190,9 @@ final class CrashPointsTest {
   }
 
   @Test
-  void what_own_code_throws_is_an_unknown_answer() {
+  void an_exception_from_step_code_is_an_unknown_verdict() {
     Relay throwing =
-        ROW.work(
+        CHAIN.work(
             (state, call) -> {
               if (call.ref().branch().equals("b") && call.ref().phase() == Phase.TRY) {
                 throw new Refusal("not a verdict here");
@@ -201,8 +205,8 @@ final class CrashPointsTest {
   }
 
   @Test
-  void what_cannot_be_meant_is_refused() {
-    CrashPoints points = CrashPoints.of(ROW, INPUT);
+  void invalid_limits_and_replay_strings_are_rejected() {
+    CrashPoints points = CrashPoints.of(CHAIN, INPUT);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> points.crashesMax(-1))
         .withMessage("crashesMax: -1 (expected: >= 0)");
@@ -222,21 +226,21 @@ final class CrashPointsTest {
   }
 
   @Test
-  void an_exploration_that_is_too_large_says_so_and_does_not_pretend() {
+  void an_exploration_that_exceeds_the_run_limit_throws() {
     assertThatIllegalStateException()
-        .isThrownBy(() -> CrashPoints.of(ROW, INPUT).runsMax(100).exhaust())
+        .isThrownBy(() -> CrashPoints.of(CHAIN, INPUT).runsMax(100).exhaust())
         .withMessageContaining("more than 100 runs");
   }
 
   @Test
-  void a_replay_of_nothing_is_the_undisturbed_run() {
-    CrashTrace trace = CrashPoints.of(ROW, INPUT).replay("v1:");
+  void an_empty_replay_string_runs_without_faults() {
+    CrashTrace trace = CrashPoints.of(CHAIN, INPUT).replay("v1:");
     assertThat(trace.lines()).anyMatch(line -> line.matches(".*caller +told +tx-1: Done"));
     assertThat(trace.hash()).hasSize(16);
   }
 
   @Test
-  void codes_of_faults_are_their_places() {
+  void fault_codes_follow_declaration_order() {
     for (int i = 0; i < Fault.values().length; i++) {
       assertThat(Fault.values()[i].code()).isEqualTo(i + 1);
     }

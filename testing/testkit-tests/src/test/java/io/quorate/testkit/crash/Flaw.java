@@ -1,39 +1,73 @@
 package io.quorate.testkit.crash;
 
-/** What can be wrong with a {@link Relay}: each is a bug that some system has had. */
+/**
+ * The protocol bugs that can be enabled in a {@link Relay}, to test that the simulator detects them.
+ */
 enum Flaw {
-  /** Calls go out on a BEGIN that a crash may lose. */
+  /**
+   * Participants are called before the BEGIN record is durable.
+   */
   BEGIN_NOT_FORCED,
   /** The decision to undo is acted on before it is durable. */
   DECISION_NOT_FORCED,
-  /** The caller is told "done" on an END that a crash may lose. */
+  /**
+   * Success is reported to the caller before the END record is durable.
+   */
   TOLD_BEFORE_DURABLE,
-  /** Branches are undone in the order they were done. */
+  /**
+   * Branches are compensated in execution order instead of in reverse.
+   */
   UNDONE_IN_ORDER,
-  /** A branch that never answered is not undone. */
+  /**
+   * A branch that never responded is not compensated.
+   */
   UNKNOWN_NOT_UNDONE,
-  /** A branch that refused is not told to cancel, although an earlier call may still arrive. */
+  /**
+   * A branch that refused is not cancelled, although a delayed call may still reach it.
+   */
   REFUSED_NOT_CANCELLED,
-  /** It ends without undoing anything. */
+  /**
+   * The transaction aborts without compensating any branch.
+   */
   ENDS_WITHOUT_UNDOING,
-  /** After an unknown answer nothing is set to try again. */
+  /**
+   * No retry is scheduled after an unknown verdict.
+   */
   RETRY_LOST,
-  /** It does not take note of what it is told, and asks again without end. */
+  /**
+   * Successful responses are ignored, so calls are retried forever.
+   */
   ASKS_FOR_EVER,
-  /** Taken up after a crash, it takes the last branch as settled. */
+  /**
+   * Recovery assumes that the last branch is already cancelled.
+   */
   RECOVERY_FORGETS_A_BRANCH,
-  /** A request to cancel is followed even after the decision to go forward. */
+  /**
+   * A cancellation is accepted after the decision to commit.
+   */
   CANCEL_AFTER_DECISION,
-  /** It decides to go forward when the first branch is done. */
+  /**
+   * The transaction commits as soon as one branch has succeeded.
+   */
   DECIDES_TOO_EARLY,
-  /** A branch that does not answer in the second phase is taken as done. */
+  /**
+   * An unknown verdict in the second phase is treated as success.
+   */
   UNKNOWN_TAKEN_AS_DONE,
-  /** An unknown answer is told as a hazard. */
+  /**
+   * An unknown verdict is reported as a hazard.
+   */
   HAZARD_FROM_SILENCE,
-  /** All branches start at once, whatever they wait for. */
+  /**
+   * All branches start immediately, regardless of their dependencies.
+   */
   STARTS_TOO_EARLY,
-  /** The point of no return is not one. */
+  /**
+   * The transaction can be rolled back after its pivot.
+   */
   UNDONE_PAST_NO_RETURN,
-  /** It throws at an answer it did not expect. */
+  /**
+   * The protocol throws when a participant reports that a call is in progress.
+   */
   THROWS_AT_ONGOING
 }

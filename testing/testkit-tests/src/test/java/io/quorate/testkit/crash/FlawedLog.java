@@ -18,15 +18,23 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A log that breaks one promise. */
+/**
+ * A log that violates one guarantee of the contract.
+ */
 record FlawedLog(SimTransactionLog log, Kind kind) implements TransactionLog {
 
   enum Kind {
-    /** Takes records of whatever epoch. */
+    /**
+     * Accepts appends from a stale epoch.
+     */
     IGNORES_EPOCHS,
-    /** Says that records are durable which are not. */
+    /**
+     * Acknowledges forced records before they are durable.
+     */
     NEVER_FORCES,
-    /** Has no index of what is due. */
+    /**
+     * Never reports a transaction as due.
+     */
     FORGETS_WHAT_IS_DUE
   }
 

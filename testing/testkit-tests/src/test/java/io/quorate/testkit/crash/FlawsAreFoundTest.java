@@ -19,7 +19,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Each way to get it wrong is found, and named by the invariant it breaks. */
+/**
+ * Tests that the simulator detects bugs in protocols, participants and logs, and names the right invariant.
+ */
 @Verifies({
   "INV-tx-A",
   "INV-tx-B",
@@ -33,36 +35,36 @@ import org.junit.jupiter.api.TestFactory;
 })
 final class FlawsAreFoundTest {
   private static final byte[] INPUT = {};
-  private static final Relay ROW = Relay.chain("a", "b");
-  private static final Relay LONG_ROW = Relay.chain("a", "b", "c");
+  private static final Relay CHAIN = Relay.chain("a", "b");
+  private static final Relay LONG_CHAIN = Relay.chain("a", "b", "c");
   private static final Relay RESERVING = Relay.reserving("a", "b");
 
   @TestFactory
   Stream<DynamicTest> every_flaw_of_a_protocol_is_found() {
     Map<Flaw, Case> cases = new EnumMap<>(Flaw.class);
-    expect(cases, Flaw.BEGIN_NOT_FORCED, "INV-tx-G", ROW);
+    expect(cases, Flaw.BEGIN_NOT_FORCED, "INV-tx-G", CHAIN);
     expect(cases, Flaw.DECISION_NOT_FORCED, "INV-tx-A", RESERVING);
-    expect(cases, Flaw.TOLD_BEFORE_DURABLE, "INV-tx-E", ROW);
-    expect(cases, Flaw.UNDONE_IN_ORDER, "INV-tx-H", LONG_ROW);
-    expect(cases, Flaw.UNKNOWN_NOT_UNDONE, "INV-tx-H", ROW);
-    expect(cases, Flaw.REFUSED_NOT_CANCELLED, "INV-tx-H", ROW);
-    expect(cases, Flaw.ENDS_WITHOUT_UNDOING, "INV-tx-H", ROW);
-    expect(cases, Flaw.RETRY_LOST, "INV-tx-F", ROW);
-    expect(cases, Flaw.ASKS_FOR_EVER, "INV-tx-F", ROW);
+    expect(cases, Flaw.TOLD_BEFORE_DURABLE, "INV-tx-E", CHAIN);
+    expect(cases, Flaw.UNDONE_IN_ORDER, "INV-tx-H", LONG_CHAIN);
+    expect(cases, Flaw.UNKNOWN_NOT_UNDONE, "INV-tx-H", CHAIN);
+    expect(cases, Flaw.REFUSED_NOT_CANCELLED, "INV-tx-H", CHAIN);
+    expect(cases, Flaw.ENDS_WITHOUT_UNDOING, "INV-tx-H", CHAIN);
+    expect(cases, Flaw.RETRY_LOST, "INV-tx-F", CHAIN);
+    expect(cases, Flaw.ASKS_FOR_EVER, "INV-tx-F", CHAIN);
     expect(cases, Flaw.CANCEL_AFTER_DECISION, "INV-tx-D", RESERVING);
     expect(cases, Flaw.DECIDES_TOO_EARLY, "INV-tx-A", RESERVING);
     expect(cases, Flaw.UNKNOWN_TAKEN_AS_DONE, "INV-tx-G", RESERVING);
-    expect(cases, Flaw.HAZARD_FROM_SILENCE, "INV-tx-E", ROW);
-    expect(cases, Flaw.STARTS_TOO_EARLY, "INV-tx-H", ROW);
-    expect(cases, Flaw.THROWS_AT_ONGOING, "INV-tx-F", ROW);
+    expect(cases, Flaw.HAZARD_FROM_SILENCE, "INV-tx-E", CHAIN);
+    expect(cases, Flaw.STARTS_TOO_EARLY, "INV-tx-H", CHAIN);
+    expect(cases, Flaw.THROWS_AT_ONGOING, "INV-tx-F", CHAIN);
     cases.put(
         Flaw.UNDONE_PAST_NO_RETURN,
         new Case(
-            CrashPoints.of(ROW.pivot("b").with(Flaw.UNDONE_PAST_NO_RETURN), INPUT), "INV-tx-H"));
+            CrashPoints.of(CHAIN.pivot("b").with(Flaw.UNDONE_PAST_NO_RETURN), INPUT), "INV-tx-H"));
     cases.put(
         Flaw.RECOVERY_FORGETS_A_BRANCH,
         new Case(
-            CrashPoints.of(ROW.with(Flaw.RECOVERY_FORGETS_A_BRANCH), INPUT).faultsMax(3),
+            CrashPoints.of(CHAIN.with(Flaw.RECOVERY_FORGETS_A_BRANCH), INPUT).faultsMax(3),
             "INV-tx-H"));
     assertThat(cases).containsOnlyKeys(Flaw.values());
     return cases.entrySet().stream()
@@ -91,7 +93,9 @@ final class FlawsAreFoundTest {
     throw new AssertionError("nothing found (expected: " + invariant + ")");
   }
 
-  /** Participants that do something else than the barrier in one case. */
+  /**
+   * Returns a test whose participants use a barrier with the given defect.
+   */
   private static CrashPoints participants(Relay relay, UnaryOperator<ParticipantRule> flaw) {
     CrashPoints points = CrashPoints.of(relay, INPUT).twoPhase(relay.twoPhase());
     Supplier<ParticipantRule> rules = () -> flaw.apply(new OneRowBarrier(false));
@@ -100,11 +104,11 @@ final class FlawsAreFoundTest {
 
   @Test
   void a_participant_without_a_barrier_is_found() {
-    assertFound(participants(ROW, barrier -> (call, business) -> business.get()), "INV-tx-C");
+    assertFound(participants(CHAIN, barrier -> (call, business) -> business.get()), "INV-tx-C");
   }
 
   @Test
-  void a_participant_that_undoes_what_it_never_did_is_found() {
+  void a_participant_that_compensates_without_a_try_is_found() {
     UnaryOperator<ParticipantRule> flaw =
         barrier -> {
           Set<String> tried = new HashSet<>();
@@ -124,11 +128,11 @@ final class FlawsAreFoundTest {
                 });
           };
         };
-    assertFound(participants(ROW, flaw), "INV-tx-B");
+    assertFound(participants(CHAIN, flaw), "INV-tx-B");
   }
 
   @Test
-  void a_participant_that_lets_a_late_call_in_after_its_cancel_is_found() {
+  void a_participant_that_accepts_a_try_after_its_cancel_is_found() {
     UnaryOperator<ParticipantRule> flaw =
         barrier ->
             (call, business) -> {
@@ -137,11 +141,11 @@ final class FlawsAreFoundTest {
                   ? business.get()
                   : verdict;
             };
-    assertFound(participants(ROW, flaw), "INV-tx-B");
+    assertFound(participants(CHAIN, flaw), "INV-tx-B");
   }
 
   @Test
-  void a_participant_that_does_not_look_at_the_epoch_is_found() {
+  void a_participant_that_ignores_epochs_is_found() {
     UnaryOperator<ParticipantRule> flaw =
         barrier ->
             (call, business) ->
@@ -156,12 +160,12 @@ final class FlawsAreFoundTest {
                             call.ref().startedAt()),
                         call.timeout()),
                     business);
-    assertFound(participants(ROW, flaw), "INV-tx-I");
+    assertFound(participants(CHAIN, flaw), "INV-tx-I");
   }
 
   @Test
-  void a_participant_that_forgets_a_refusal_lets_a_step_through_that_cannot_be_undone() {
-    assertFound(CrashPoints.of(ROW.pivot("b"), INPUT).forgettingRefusals(), "INV-tx-H");
+  void a_pivot_whose_participant_forgets_refusals_is_found() {
+    assertFound(CrashPoints.of(CHAIN.pivot("b"), INPUT).forgettingRefusals(), "INV-tx-H");
   }
 
   private static CrashPoints log(Relay relay, FlawedLog.Kind flaw) {
@@ -171,29 +175,29 @@ final class FlawsAreFoundTest {
             .settings()
             .logs(
                 clock ->
-                    SimLogLife.on(SimTransactionLog.on(clock), log -> new FlawedLog(log, flaw))));
+                    SimLogHandle.on(SimTransactionLog.on(clock), log -> new FlawedLog(log, flaw))));
   }
 
   @Test
-  void a_log_that_does_not_look_at_the_epoch_is_found() {
-    CrashViolation found = assertFound(log(ROW, FlawedLog.Kind.IGNORES_EPOCHS), "INV-tx-I");
+  void a_log_that_ignores_epochs_is_found() {
+    CrashViolation found = assertFound(log(CHAIN, FlawedLog.Kind.IGNORES_EPOCHS), "INV-tx-I");
     assertThat(found.trace().lines()).anyMatch(line -> line.contains("PAUSE"));
   }
 
   @Test
-  void a_log_that_calls_volatile_what_it_was_told_to_force_is_found() {
-    assertFound(log(ROW, FlawedLog.Kind.NEVER_FORCES), "INV-tx-G");
+  void a_log_that_skips_fsync_is_found() {
+    assertFound(log(CHAIN, FlawedLog.Kind.NEVER_FORCES), "INV-tx-G");
   }
 
   @Test
-  void a_log_that_finds_nothing_due_after_a_crash_is_found() {
-    assertFound(log(ROW, FlawedLog.Kind.FORGETS_WHAT_IS_DUE), "INV-tx-F");
+  void a_log_that_never_reports_due_transactions_is_found() {
+    assertFound(log(CHAIN, FlawedLog.Kind.FORGETS_WHAT_IS_DUE), "INV-tx-F");
   }
 
   @Test
-  void a_check_of_the_test_itself_is_reported_as_such() {
+  void a_failed_custom_check_is_reported_as_a_violation() {
     CrashPoints points =
-        CrashPoints.of(ROW, INPUT)
+        CrashPoints.of(CHAIN, INPUT)
             .performing(
                 () -> {},
                 () -> {
@@ -204,8 +208,8 @@ final class FlawsAreFoundTest {
   }
 
   @Test
-  void a_violation_tells_what_happened_and_how_to_repeat_it() {
-    CrashPoints points = CrashPoints.of(LONG_ROW.with(Flaw.UNDONE_IN_ORDER), INPUT);
+  void a_violation_includes_its_trace_and_replay_string() {
+    CrashPoints points = CrashPoints.of(LONG_CHAIN.with(Flaw.UNDONE_IN_ORDER), INPUT);
     CrashViolation found = assertFound(points, "INV-tx-H");
     assertThat(found.getMessage())
         .contains(
@@ -221,7 +225,7 @@ final class FlawsAreFoundTest {
               assertThat(again.trace()).isEqualTo(found.trace());
               assertThat(again).hasMessage(found.getMessage());
             });
-    assertThat(CrashPoints.of(LONG_ROW, INPUT).replay(found.replay()).lines())
+    assertThat(CrashPoints.of(LONG_CHAIN, INPUT).replay(found.replay()).lines())
         .as("the same choices, without the flaw")
         .isNotEmpty();
   }

@@ -33,9 +33,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small protocol that keeps every rule, and on demand breaks one. One phase: branches are tried
- * as their graph says, and undone in reverse. Two phases: all are tried, then all are confirmed or
- * all are cancelled.
+ * A minimal transaction protocol for testing the simulator, which is correct unless given a {@link Flaw}. In one-phase mode it is a saga: branches run in dependency order and are compensated in reverse. In two-phase mode all branches are tried, and then all are confirmed or all are cancelled.
  */
 record Relay(
     Map<String, Set<String>> after,
@@ -48,10 +46,12 @@ record Relay(
     implements TransactionProtocol<RelayState> {
 
   private static final int ATTEMPTS = 2;
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration BACKOFF = Duration.ofMillis(50);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** One phase, one branch after the other. */
+  /**
+   * Returns a saga with sequential branches.
+   */
   static Relay chain(String... branches) {
     Map<String, Set<String>> after = new LinkedHashMap<>();
     String previous = null;
@@ -62,7 +62,9 @@ record Relay(
     return new Relay(after, false, null, null, null, Relay::nothing, Set.of());
   }
 
-  /** One phase, all branches at once. */
+  /**
+   * Returns a saga with parallel branches.
+   */
   static Relay fan(String... branches) {
     Map<String, Set<String>> after = new LinkedHashMap<>();
     for (String branch : branches) {
@@ -71,7 +73,9 @@ record Relay(
     return new Relay(after, false, null, null, null, Relay::nothing, Set.of());
   }
 
-  /** Two phases, all branches at once. */
+  /**
+   * Returns a two-phase protocol with parallel branches.
+   */
   static Relay reserving(String... branches) {
     return new Relay(fan(branches).after, true, null, null, null, Relay::nothing, Set.of());
   }
@@ -201,7 +205,7 @@ record Relay(
     String branch = call.ref().branch();
     Phase phase = call.ref().phase();
     switch (verdict) {
-      case Verdict.Ok ok when has(Flaw.ASKS_FOR_EVER) -> again(turn, call);
+      case Verdict.Ok ok when has(Flaw.ASKS_FOR_EVER) -> retry(turn, call);
       case Verdict.Ok ok ->
           turn.note(
               switch (phase) {
@@ -212,12 +216,12 @@ record Relay(
                   + branch);
       case Verdict.No no -> refused(turn, branch, phase);
       case Verdict.Conflict conflict -> refused(turn, branch, phase);
-      case Verdict.Unknown unknown -> again(turn, call);
+      case Verdict.Unknown unknown -> retry(turn, call);
       case Verdict.Ongoing ongoing -> {
         if (has(Flaw.THROWS_AT_ONGOING)) {
           throw new IllegalStateException("ongoing");
         }
-        again(turn, call);
+        retry(turn, call);
       }
     }
   }
@@ -231,7 +235,7 @@ record Relay(
     }
   }
 
-  private void again(RelayTurn turn, Call call) {
+  private void retry(RelayTurn turn, Call call) {
     String branch = call.ref().branch();
     int attempt = call.ref().attempt();
     boolean undecided = turn.state().forward() == null;
@@ -239,12 +243,12 @@ record Relay(
       turn.note((call.ref().phase() == Phase.CONFIRM ? "CONFIRMED " : "CANCELLED ") + branch);
     } else if (has(Flaw.HAZARD_FROM_SILENCE)) {
       turn.answer(new Outcome.Hazard<>(turn.state().tx(), List.of("no answer of " + branch)));
-      turn.note("tried %s %d %s".formatted(branch, attempt, turn.now().plus(PAUSE)));
+      turn.note("tried %s %d %s".formatted(branch, attempt, turn.now().plus(BACKOFF)));
     } else if (undecided && attempt >= ATTEMPTS && !branch.equals(pivot)) {
       turn.note("tried %s %d %s".formatted(branch, attempt, turn.now()));
       turn.decide(false);
     } else {
-      turn.note("tried %s %d %s".formatted(branch, attempt, turn.now().plus(PAUSE)));
+      turn.note("tried %s %d %s".formatted(branch, attempt, turn.now().plus(BACKOFF)));
     }
   }
 
@@ -287,7 +291,9 @@ record Relay(
     return work.apply(state, call);
   }
 
-  /** Asks of a branch what the plan wants. */
+  /**
+   * Creates the next attempt of a call to a branch.
+   */
   static Call call(RelayState state, String branch, Phase phase) {
     BranchRef ref =
         new BranchRef(
@@ -300,7 +306,9 @@ record Relay(
     return new Call(ref, TIMEOUT);
   }
 
-  /** The bytes of a record: which protocol, for the first, and the facts. */
+  /**
+   * Encodes facts as a record body. The first record is prefixed with the protocol's ID.
+   */
   byte[] body(int seq, List<String> facts) {
     byte[] words = String.join(";", facts).getBytes(UTF_8);
     if (seq > 0) {
@@ -312,16 +320,20 @@ record Relay(
     return body;
   }
 
-  /** Which records wait for the disk. */
+  /**
+   * Decides whether a record needs an fsync.
+   */
   LogRecord.Force force(LogRecord.Kind kind, List<String> facts) {
     boolean lazy =
         switch (kind) {
           case BEGIN -> has(Flaw.BEGIN_NOT_FORCED);
           case DECIDE -> has(Flaw.DECISION_NOT_FORCED);
-          // In one phase the end is the decision; after a decision it only saves work.
+          // A saga's successful END is its commit decision. Any other END follows a durable
+          // decision and only saves recovery work.
           case END -> has(Flaw.TOLD_BEFORE_DURABLE) || twoPhase || facts.contains("end false");
           case PARK, RESOLVE -> false;
-          // What allows the point of no return must be known after it.
+          // The steps before a pivot must be durable, so that recovery knows that the pivot may
+          // have run.
           case STEP -> !facts.contains("locked") && pivot == null;
         };
     return lazy ? LogRecord.Force.LAZY : LogRecord.Force.FORCED;

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link Relay} does next: looks at the state and the time only. */
+/**
+ * Decides the next calls and timers of a {@link Relay} from its state and the current time.
+ */
 final class RelayPlan {
   private static final Duration LOCK_PAUSE = Duration.ofMillis(10);
 
@@ -61,7 +63,9 @@ final class RelayPlan {
     }
   }
 
-  /** When it turns back by itself; {@code null} where it does not, or not any more. */
+  /**
+   * Returns when the transaction times out, or {@code null} if it has no deadline or can no longer abort.
+   */
   private @Nullable Instant deadlineAt() {
     Duration within = relay.deadline();
     return within == null || turn.state().forward() != null || isPastNoReturn()
@@ -69,15 +73,17 @@ final class RelayPlan {
         : turn.state().startedAt().plus(within);
   }
 
-  /** Whether the branch that cannot be undone is done, or may be. */
+  /**
+   * Returns whether the pivot has taken effect, or may have.
+   */
   boolean isPastNoReturn() {
     String pivot = relay.pivot();
     return pivot != null
         && !relay.has(Flaw.UNDONE_PAST_NO_RETURN)
-        && (isFree(pivot) || turn.state().is(pivot, Status.DONE));
+        && (isReady(pivot) || turn.state().is(pivot, Status.DONE));
   }
 
-  private boolean isFree(String branch) {
+  private boolean isReady(String branch) {
     return turn.state().is(branch, Status.NEW)
         && relay.after().getOrDefault(branch, Set.of()).stream()
             .allMatch(earlier -> turn.state().is(earlier, Status.DONE));
@@ -91,7 +97,7 @@ final class RelayPlan {
     for (String branch : relay.after().keySet()) {
       if (turn.state().is(branch, Status.DONE)) {
         done++;
-      } else if ((isFree(branch) || relay.has(Flaw.STARTS_TOO_EARLY)) && mayCall(branch)) {
+      } else if ((isReady(branch) || relay.has(Flaw.STARTS_TOO_EARLY)) && mayCall(branch)) {
         turn.call(branch, Phase.TRY);
       }
     }
@@ -151,7 +157,9 @@ final class RelayPlan {
     }
   }
 
-  /** In two phases all at once; else one after the other. */
+  /**
+   * Two-phase branches are cancelled in parallel, and saga steps one at a time.
+   */
   private boolean mayUndo(String branch, boolean othersLeft) {
     return relay.twoPhase() || !othersLeft;
   }
@@ -170,8 +178,7 @@ final class RelayPlan {
   }
 
   /**
-   * Whether the branch may be called now. After the decision a call of the first phase may still be
-   * out: its answer does not matter any more.
+   * Returns whether the branch may be called now. After the decision, a TRY in flight is ignored.
    */
   private boolean mayCall(String branch) {
     var out = turn.state().out().get(branch);

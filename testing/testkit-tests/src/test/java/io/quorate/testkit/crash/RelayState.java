@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Where a {@link Relay} stands: a fold of its facts, and the calls that are out. Immutable. */
+/**
+ * The immutable state of a {@link Relay}, derived from its logged facts, plus the calls in flight.
+ */
 record RelayState(
     TxId tx,
     Epoch epoch,
@@ -33,7 +35,9 @@ record RelayState(
     CONFLICT
   }
 
-  /** What is known of one branch. */
+  /**
+   * The progress of one branch.
+   */
   record Step(Status status, int attempts, @Nullable Instant retryAt) {
     static final Step NEW = new Step(Status.NEW, 0, null);
   }
@@ -50,7 +54,9 @@ record RelayState(
     return step(branch).status() == status;
   }
 
-  /** Facts are words separated by blanks. */
+  /**
+   * Applies one logged fact, which consists of space-separated words.
+   */
   RelayState apply(String fact) {
     String[] words = fact.split(" ", -1);
     return switch (words[0]) {
@@ -81,7 +87,9 @@ record RelayState(
     };
   }
 
-  /** Attempts count from the decision anew. */
+  /**
+   * Records the decision and resets the attempt counters.
+   */
   private RelayState decided(boolean how) {
     Map<String, Step> reset = new LinkedHashMap<>();
     steps.forEach((name, step) -> reset.put(name, new Step(step.status(), 0, null)));

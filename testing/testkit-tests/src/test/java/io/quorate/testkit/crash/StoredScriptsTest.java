@@ -8,8 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * Users store replay scripts, so their meaning must not change. The expected values were recorded
- * with a test kit that had its own driver. A hash covers every event of every run.
+ * Users store replay scripts, so their meaning must not change between releases. Each expected hash covers every event of every run.
  */
 final class StoredScriptsTest {
   private static final byte[] INPUT = {};

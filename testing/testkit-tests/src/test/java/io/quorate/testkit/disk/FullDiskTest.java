@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** A simulated disk without room. */
+/**
+ * Tests a simulated disk that has no free space.
+ */
 class FullDiskTest {
 
   @Test
-  void a_full_disk_overwrites_and_does_not_grow() throws IOException {
+  void a_full_disk_allows_overwrites_but_not_growth() throws IOException {
     SimDisk disk = new SimDisk();
     DiskFile file = disk.create("a");
     file.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), 0);

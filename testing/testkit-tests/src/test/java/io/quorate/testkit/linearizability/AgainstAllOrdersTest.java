@@ -13,7 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The verdicts are those of the definition, on histories small enough to try every order. */
+/**
+ * Compares the checker with a brute-force oracle, on histories small enough to try every order.
+ */
 final class AgainstAllOrdersTest {
   private static final int OPERATIONS_MAX = 7;
 
@@ -22,7 +24,7 @@ final class AgainstAllOrdersTest {
   private int good;
   private int bad;
 
-  private void agrees(List<Operation> operations) {
+  private void assertMatchesOracle(List<Operation> operations) {
     Verdict verdict = checker.check(new History(operations));
     boolean expected = AllOrders.isLinearizable(operations);
     assertThat(verdict)
@@ -31,24 +33,24 @@ final class AgainstAllOrdersTest {
     switch (verdict) {
       case Linearizable found -> {
         good++;
-        found.orders().values().forEach(order -> isWholeOrder(order, operations));
+        found.orders().values().forEach(order -> assertCompleteOrder(order, operations));
       }
       case Violation found -> {
         bad++;
-        explains(found);
-        proves(checker.shrink(found), operations);
+        assertValidDeadEnds(found);
+        assertStillViolates(checker.shrink(found), operations);
       }
       case Verdict.Undecided undecided -> throw new AssertionError(undecided);
     }
   }
 
-  private static void isWholeOrder(List<Operation> order, List<Operation> operations) {
+  private static void assertCompleteOrder(List<Operation> order, List<Operation> operations) {
     assertThat(AllOrders.isOrder(order)).as("%s", order).isTrue();
     assertThat(order)
         .containsAll(operations.stream().filter(o -> o.outcome() == Outcome.OK).toList());
   }
 
-  private static void explains(Violation violation) {
+  private static void assertValidDeadEnds(Violation violation) {
     for (Prefix prefix : violation.longest()) {
       assertThat(AllOrders.isOrder(prefix.order())).as("%s", prefix).isTrue();
       assertThat(prefix.refused()).isNotEmpty();
@@ -60,19 +62,19 @@ final class AgainstAllOrdersTest {
     }
   }
 
-  private static void proves(Violation smaller, List<Operation> operations) {
+  private static void assertStillViolates(Violation smaller, List<Operation> operations) {
     assertThat(operations).containsAll(smaller.operations());
     assertThat(AllOrders.isLinearizable(smaller.operations())).isFalse();
   }
 
   @Test
-  void random_answers_are_judged_as_by_the_definition() {
-    Seeds.check(8_000, random -> agrees(randomAnswers(random)));
+  void verdicts_for_random_histories_match_the_oracle() {
+    Seeds.check(8_000, random -> assertMatchesOracle(randomHistory(random)));
     assertThat(good).isGreaterThan(1_000);
     assertThat(bad).isGreaterThan(1_000);
   }
 
-  private static List<Operation> randomAnswers(SeededRandom random) {
+  private static List<Operation> randomHistory(SeededRandom random) {
     List<Operation> operations = new ArrayList<>();
     int count = random.between(1, OPERATIONS_MAX);
     int values = random.between(1, 3);
@@ -108,7 +110,7 @@ final class AgainstAllOrdersTest {
   }
 
   @Test
-  void executions_of_a_real_register_are_accepted_and_changed_ones_judged_as_by_the_definition() {
+  void valid_histories_are_accepted_and_mutated_ones_match_the_oracle() {
     Seeds.check(
         2_000,
         random -> {
@@ -116,13 +118,15 @@ final class AgainstAllOrdersTest {
               new Executions(random, random.between(1, 4), 3, 0.25)
                   .run(random.between(2, OPERATIONS_MAX), List.of(Calls.KEY));
           assertThat(checker.check(new History(history))).isInstanceOf(Linearizable.class);
-          agrees(history);
-          agrees(changed(random, history));
+          assertMatchesOracle(history);
+          assertMatchesOracle(changed(random, history));
         });
     assertThat(bad).isGreaterThan(200);
   }
 
-  /** One read answers something else. */
+  /**
+   * Returns the history with the result of one read replaced by a random value.
+   */
   private static List<Operation> changed(SeededRandom random, List<Operation> history) {
     List<Operation> changed = new ArrayList<>(history);
     for (int i = 0; i < changed.size(); i++) {

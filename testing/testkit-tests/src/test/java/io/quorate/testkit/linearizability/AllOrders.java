@@ -6,8 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of linearizability as it stands: tries every order of every choice of operations,
- * with no memory and no cleverness, and a register of its own.
+ * A brute-force oracle for linearizability. It tries every order against an independent register implementation, without memoization or pruning.
  */
 final class AllOrders {
   private AllOrders() {}
@@ -25,7 +24,7 @@ final class AllOrders {
     for (Operation next : left) {
       boolean tooEarly =
           left.stream().anyMatch(each -> !each.isUnknown() && returned(each) < next.startNanos());
-      if (!tooEarly && isAnswer(next, value)) {
+      if (!tooEarly && resultMatches(next, value)) {
         List<Operation> rest = new ArrayList<>(left);
         rest.remove(next);
         if (canComplete(rest, after(next, value))) {
@@ -36,13 +35,15 @@ final class AllOrders {
     return false;
   }
 
-  /** Whether an order is one: the answers are right, and nothing stands before its time. */
+  /**
+   * Returns whether an order produces the recorded results and respects real time.
+   */
   static boolean isOrder(List<Operation> order) {
     Object value = null;
     long latestCall = Long.MIN_VALUE;
     for (Operation each : order) {
       latestCall = Math.max(latestCall, each.startNanos());
-      if (!isAnswer(each, value) || (!each.isUnknown() && returned(each) < latestCall)) {
+      if (!resultMatches(each, value) || (!each.isUnknown() && returned(each) < latestCall)) {
         return false;
       }
       value = after(each, value);
@@ -50,7 +51,7 @@ final class AllOrders {
     return true;
   }
 
-  private static boolean isAnswer(Operation operation, @Nullable Object value) {
+  private static boolean resultMatches(Operation operation, @Nullable Object value) {
     if (operation.isUnknown() || operation.op().equals("put")) {
       return true;
     }

@@ -3,7 +3,9 @@ package io.quorate.testkit.linearizability;
 import io.quorate.testkit.linearizability.Operation.Outcome;
 import org.jspecify.annotations.Nullable;
 
-/** Operations on the key x, written short. */
+/**
+ * Factory methods for operations on the key {@code x}.
+ */
 final class Calls {
   static final String KEY = "x";
 

@@ -49,7 +49,7 @@ final class CheckHistoryTest {
   }
 
   @Test
-  void a_linearizable_history_is_good() throws IOException {
+  void a_linearizable_history_exits_with_zero() throws IOException {
     assertThat(run(good())).isEqualTo(CheckHistory.GOOD);
     assertThat(out.toString(UTF_8))
         .contains("good: linearizable: 3 operations, 1 of unknown outcome, 0 failed")
@@ -58,7 +58,7 @@ final class CheckHistoryTest {
   }
 
   @Test
-  void a_violation_is_shown_small_and_drawn() throws IOException {
+  void a_violation_is_shrunk_and_rendered_as_html() throws IOException {
     Path html = dir.resolve("out.html");
     assertThat(run(good(), bad(), "--html", html.toString())).isEqualTo(CheckHistory.VIOLATION);
     assertThat(out.toString(UTF_8))
@@ -82,7 +82,7 @@ final class CheckHistoryTest {
   }
 
   @Test
-  void a_limit_reached_is_undecided() throws IOException {
+  void reaching_a_limit_is_reported_as_undecided() throws IOException {
     List<Operation> history = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
       history.add(put(i, i, 0, 100));

@@ -13,7 +13,7 @@ final class ConfigurationsTest {
   }
 
   @Test
-  void one_that_used_more_is_given_up_for_one_that_used_less() {
+  void a_configuration_that_used_a_subset_of_unknown_operations_dominates() {
     assertThat(add("s", 0b011)).isTrue();
     assertThat(add("s", 0b011)).isFalse();
     assertThat(add("s", 0b111)).isFalse();

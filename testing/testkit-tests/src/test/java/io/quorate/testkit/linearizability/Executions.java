@@ -11,9 +11,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes histories of clients that really called a store that is linearizable, each call taking
- * effect at one moment between its start and its end, or, where its outcome is unknown, at any
- * later moment or never.
+ * Generates linearizable histories by simulating a correct store. Each call takes effect at one moment between its start and end or, if its outcome is unknown, possibly later or never.
  */
 final class Executions {
   private final SeededRandom random;
@@ -28,8 +26,9 @@ final class Executions {
   private record Times(long start, long effect, long end, boolean isUnknown) {}
 
   /**
-   * @param values how many different values are written; 0: each its own
-   * @param unknown the share of calls of unknown outcome
+   * Creates a generator.
+   * @param values the number of distinct values, or 0 for a unique value per write
+   * @param unknown the fraction of calls with an unknown outcome
    */
   Executions(SeededRandom random, int clients, int values, double unknown) {
     this.random = random;

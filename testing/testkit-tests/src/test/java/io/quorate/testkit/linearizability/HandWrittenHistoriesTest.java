@@ -21,16 +21,18 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Histories whose verdict a person can see. Times are written after each call: start, end. */
+/**
+ * Small histories whose verdicts are evident. The last arguments of each call are its start and end times.
+ */
 final class HandWrittenHistoriesTest {
   private static final Linearizability<Register.Content> CHECKER =
       Linearizability.of(new Register());
 
-  private static void good(Operation... operations) {
+  private static void assertLinearizable(Operation... operations) {
     assertThat(CHECKER.check(History.of(operations))).isInstanceOf(Linearizable.class);
   }
 
-  private static Violation bad(Operation... operations) {
+  private static Violation assertViolation(Operation... operations) {
     Verdict verdict = CHECKER.check(History.of(operations));
     assertThat(verdict).isInstanceOf(Violation.class);
     return (Violation) verdict;
@@ -38,29 +40,29 @@ final class HandWrittenHistoriesTest {
 
   @Test
   void an_empty_history_is_linearizable() {
-    good();
+    assertLinearizable();
   }
 
   @Test
   void a_key_reads_null_before_the_first_put() {
-    good(get(1, null, 0, 1), put(1, 5, 2, 3), get(1, 5, 4, 5));
-    bad(put(1, 5, 2, 3), get(1, null, 4, 5));
+    assertLinearizable(get(1, null, 0, 1), put(1, 5, 2, 3), get(1, 5, 4, 5));
+    assertViolation(put(1, 5, 2, 3), get(1, null, 4, 5));
   }
 
   @Test
   void a_stale_read_is_a_violation() {
-    bad(put(1, 1, 0, 1), put(1, 2, 2, 3), get(2, 1, 4, 5));
-    good(put(1, 1, 0, 1), put(1, 2, 2, 4), get(2, 1, 3, 5));
+    assertViolation(put(1, 1, 0, 1), put(1, 2, 2, 3), get(2, 1, 4, 5));
+    assertLinearizable(put(1, 1, 0, 1), put(1, 2, 2, 4), get(2, 1, 3, 5));
   }
 
   @Test
   void an_operation_that_ends_as_another_begins_overlaps_it() {
-    good(put(1, 1, 0, 1), put(1, 2, 2, 4), get(2, 1, 4, 5));
+    assertLinearizable(put(1, 1, 0, 1), put(1, 2, 2, 4), get(2, 1, 4, 5));
   }
 
   @Test
   void a_read_of_a_value_never_written_is_a_violation() {
-    Violation violation = bad(put(1, 1, 0, 10), get(2, 7, 3, 4));
+    Violation violation = assertViolation(put(1, 1, 0, 10), get(2, 7, 3, 4));
     assertThat(violation.partition()).isEqualTo("x");
     assertThat(violation.longest().getFirst().refused()).contains(get(2, 7, 3, 4));
     assertThat(violation.toString())
@@ -70,25 +72,25 @@ final class HandWrittenHistoriesTest {
 
   @Test
   void reads_do_not_go_back_in_time() {
-    bad(put(1, 1, 0, 1), put(2, 2, 2, 20), get(3, 2, 3, 4), get(4, 1, 5, 6));
-    good(put(1, 1, 0, 1), put(2, 2, 2, 20), get(3, 1, 3, 4), get(4, 2, 5, 6));
+    assertViolation(put(1, 1, 0, 1), put(2, 2, 2, 20), get(3, 2, 3, 4), get(4, 1, 5, 6));
+    assertLinearizable(put(1, 1, 0, 1), put(2, 2, 2, 20), get(3, 1, 3, 4), get(4, 2, 5, 6));
   }
 
   @Test
   void a_lost_update_is_a_violation() {
-    bad(cas(1, null, 1, true, 0, 9), cas(2, null, 2, true, 1, 8));
-    good(cas(1, null, 1, true, 0, 9), cas(2, null, 2, false, 1, 8));
-    bad(cas(1, null, 1, false, 0, 9), cas(2, null, 2, false, 1, 8));
+    assertViolation(cas(1, null, 1, true, 0, 9), cas(2, null, 2, true, 1, 8));
+    assertLinearizable(cas(1, null, 1, true, 0, 9), cas(2, null, 2, false, 1, 8));
+    assertViolation(cas(1, null, 1, false, 0, 9), cas(2, null, 2, false, 1, 8));
   }
 
   @Test
   void a_chain_of_cas_has_one_order() {
-    good(
+    assertLinearizable(
         cas(3, 2, 3, true, 0, 9),
         cas(2, 1, 2, true, 0, 9),
         cas(1, null, 1, true, 0, 9),
         get(4, 3, 10, 11));
-    bad(
+    assertViolation(
         cas(3, 2, 3, true, 0, 3),
         cas(2, 1, 2, true, 4, 9),
         cas(1, null, 1, true, 0, 9),
@@ -96,37 +98,37 @@ final class HandWrittenHistoriesTest {
   }
 
   @Test
-  void concurrent_writes_stand_in_either_order_but_in_one() {
-    good(put(1, 1, 0, 5), put(2, 2, 0, 5), get(3, 1, 6, 7));
-    good(put(1, 1, 0, 5), put(2, 2, 0, 5), get(3, 2, 6, 7));
-    bad(put(1, 1, 0, 5), put(2, 2, 0, 5), get(3, 1, 6, 7), get(3, 2, 8, 9));
+  void concurrent_writes_may_have_either_order_but_reads_must_agree() {
+    assertLinearizable(put(1, 1, 0, 5), put(2, 2, 0, 5), get(3, 1, 6, 7));
+    assertLinearizable(put(1, 1, 0, 5), put(2, 2, 0, 5), get(3, 2, 6, 7));
+    assertViolation(put(1, 1, 0, 5), put(2, 2, 0, 5), get(3, 1, 6, 7), get(3, 2, 8, 9));
   }
 
   @Test
-  void an_unknown_put_may_take_effect_late_or_never_but_once() {
-    good(unknownPut(1, 1, 0), put(2, 2, 1, 2), get(2, 2, 3, 4), get(2, 1, 5, 6));
-    good(unknownPut(1, 1, 0), put(2, 2, 1, 2), get(2, 2, 3, 4), get(2, 2, 5, 6));
-    bad(unknownPut(1, 1, 0), get(2, 1, 1, 2), put(2, 2, 3, 4), get(2, 1, 5, 6));
-    bad(get(2, 1, 0, 1), unknownPut(1, 1, 2));
+  void an_unknown_put_takes_effect_at_most_once_at_any_later_time() {
+    assertLinearizable(unknownPut(1, 1, 0), put(2, 2, 1, 2), get(2, 2, 3, 4), get(2, 1, 5, 6));
+    assertLinearizable(unknownPut(1, 1, 0), put(2, 2, 1, 2), get(2, 2, 3, 4), get(2, 2, 5, 6));
+    assertViolation(unknownPut(1, 1, 0), get(2, 1, 1, 2), put(2, 2, 3, 4), get(2, 1, 5, 6));
+    assertViolation(get(2, 1, 0, 1), unknownPut(1, 1, 2));
   }
 
   @Test
   void an_unknown_cas_may_have_matched_or_not() {
-    good(put(1, 1, 0, 1), unknownCas(2, 1, 2, 2), get(1, 2, 3, 4));
-    good(put(1, 1, 0, 1), unknownCas(2, 1, 2, 2), get(1, 1, 3, 4));
-    bad(put(1, 1, 0, 1), unknownCas(2, 3, 2, 2), get(1, 2, 3, 4));
-    good(unknownPut(1, 1, 0), unknownCas(2, 1, 2, 0), get(3, 2, 5, 6));
+    assertLinearizable(put(1, 1, 0, 1), unknownCas(2, 1, 2, 2), get(1, 2, 3, 4));
+    assertLinearizable(put(1, 1, 0, 1), unknownCas(2, 1, 2, 2), get(1, 1, 3, 4));
+    assertViolation(put(1, 1, 0, 1), unknownCas(2, 3, 2, 2), get(1, 2, 3, 4));
+    assertLinearizable(unknownPut(1, 1, 0), unknownCas(2, 1, 2, 0), get(3, 2, 5, 6));
   }
 
   @Test
   void an_unknown_put_that_nobody_reads_can_make_a_cas_fail() {
-    good(put(1, 1, 0, 1), unknownPut(2, 9, 2), cas(1, 1, 5, false, 3, 4), get(1, 9, 5, 6));
-    good(put(1, 1, 0, 1), unknownPut(2, 9, 2), cas(1, 1, 5, false, 3, 4));
-    bad(put(1, 1, 0, 1), cas(1, 1, 5, false, 3, 4));
+    assertLinearizable(put(1, 1, 0, 1), unknownPut(2, 9, 2), cas(1, 1, 5, false, 3, 4), get(1, 9, 5, 6));
+    assertLinearizable(put(1, 1, 0, 1), unknownPut(2, 9, 2), cas(1, 1, 5, false, 3, 4));
+    assertViolation(put(1, 1, 0, 1), cas(1, 1, 5, false, 3, 4));
   }
 
   @Test
-  void equal_unknown_puts_count_as_often_as_they_were_called() {
+  void each_of_several_equal_unknown_puts_can_take_effect_once() {
     List<Operation> history = new ArrayList<>();
     history.add(unknownPut(1, 1, 0));
     history.add(unknownPut(1, 1, 0));
@@ -134,29 +136,29 @@ final class HandWrittenHistoriesTest {
       history.add(put(2, 2, 10L * i + 1, 10L * i + 2));
       history.add(get(2, 1, 10L * i + 3, 10L * i + 4));
     }
-    good(history.toArray(Operation[]::new));
+    assertLinearizable(history.toArray(Operation[]::new));
     history.add(put(2, 2, 31, 32));
     history.add(get(2, 1, 33, 34));
-    bad(history.toArray(Operation[]::new));
+    assertViolation(history.toArray(Operation[]::new));
   }
 
   @Test
-  void an_unknown_read_and_a_failed_operation_say_nothing() {
-    good(unknownGet(1, 0), put(2, 1, 1, 2), get(2, 1, 3, 4));
+  void unknown_reads_and_failed_operations_are_ignored() {
+    assertLinearizable(unknownGet(1, 0), put(2, 1, 1, 2), get(2, 1, 3, 4));
     Operation failed = Calls.of(1, "put", 7, null, null, Outcome.FAILED, 0, 1L);
-    good(failed, get(2, null, 3, 4));
-    bad(failed, get(2, 7, 3, 4));
+    assertLinearizable(failed, get(2, null, 3, 4));
+    assertViolation(failed, get(2, 7, 3, 4));
   }
 
   @Test
   void keys_are_independent() {
-    good(put(1, 1, 0, 1), on("y", get(1, null, 2, 3)), get(1, 1, 4, 5));
-    Violation violation = bad(put(1, 1, 0, 1), on("y", get(1, 1, 2, 3)), get(1, 1, 4, 5));
+    assertLinearizable(put(1, 1, 0, 1), on("y", get(1, null, 2, 3)), get(1, 1, 4, 5));
+    Violation violation = assertViolation(put(1, 1, 0, 1), on("y", get(1, 1, 2, 3)), get(1, 1, 4, 5));
     assertThat(violation.partition()).isEqualTo("y");
   }
 
   @Test
-  void the_order_found_is_given() {
+  void the_verdict_includes_the_linearization() {
     Verdict verdict =
         CHECKER.check(History.of(get(2, 1, 1, 9), put(1, 1, 0, 8), unknownPut(3, 5, 0)));
     assertThat(((Linearizable) verdict).orders())
@@ -164,7 +166,7 @@ final class HandWrittenHistoriesTest {
   }
 
   @Test
-  void a_limit_reached_is_not_a_verdict() {
+  void reaching_a_limit_leaves_the_history_undecided() {
     List<Operation> history = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
       history.add(put(i, i, 0, 100));
@@ -188,11 +190,13 @@ final class HandWrittenHistoriesTest {
     assertThatThrownBy(() -> put(1, 1, 5, 4)).hasMessage("start: 5 (expected: <= end, which is 4)");
     assertThatThrownBy(() -> put(1, List.of(), 0, 1)).hasMessageContaining("arg: ");
     Operation other = Calls.of(1, "add", 1, null, null, Outcome.OK, 0, 1L);
-    assertThatThrownBy(() -> good(other))
+    assertThatThrownBy(() -> assertLinearizable(other))
         .hasMessageContaining("op: \"add\" (expected: put, get or cas)");
   }
 
-  /** Adds, and reads the sum: none of the hints that make a search shorter. */
+  /**
+   * A counter model that overrides none of the optional pruning methods.
+   */
   private record Sum() implements Model<Long> {
     @Override
     public Long initial() {
@@ -216,7 +220,7 @@ final class HandWrittenHistoriesTest {
   }
 
   @Test
-  void any_model_will_do() {
+  void a_custom_model_is_supported() {
     Operation add = Calls.of(1, "add", 1, null, null, Outcome.OK, 0, 9L);
     Operation maybe = Calls.of(2, "add", 1, null, null, Outcome.UNKNOWN, 0, null);
     Linearizability<Long> checker = Linearizability.of(new Sum());

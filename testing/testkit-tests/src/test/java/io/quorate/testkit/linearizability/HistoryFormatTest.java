@@ -61,7 +61,7 @@ final class HistoryFormatTest {
   }
 
   @Test
-  void an_unknown_operation_may_have_an_end_that_bounds_nothing() {
+  void an_unknown_operation_may_take_effect_after_its_end_time() {
     List<Operation> history =
         read(
             """
@@ -93,7 +93,9 @@ final class HistoryFormatTest {
     assertThat(read(line).getFirst().argument()).isEqualTo("\"\\/\b\f\n\r\té😀é😀");
   }
 
-  /** What is replaced in a good line, and by what; the field, the value and the rule named. */
+  /**
+   * Each case replaces {@code from} with {@code to} in a valid line, and gives the expected error.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -146,7 +148,7 @@ final class HistoryFormatTest {
   }
 
   @Test
-  void bytes_that_are_not_text_are_found_in_their_line() {
+  void malformed_utf8_is_reported_with_its_line_number() {
     byte[] bytes = (GOOD + "\n" + GOOD + "\n" + GOOD.replace("x", "?")).getBytes(UTF_8);
     bytes[bytes.length - GOOD.length() + GOOD.indexOf('x')] = (byte) 0xFF;
     assertThatThrownBy(() -> read(bytes))
@@ -155,7 +157,7 @@ final class HistoryFormatTest {
   }
 
   @Test
-  void a_line_without_end_is_refused() {
+  void an_oversized_line_is_rejected() {
     String endless = GOOD + "\n" + " ".repeat(HistoryReader.LINE_BYTES_MAX + 1);
     assertThatThrownBy(() -> read(endless))
         .hasMessage("line 2: line: more than 1048576 bytes (expected: <= 1048576)");
@@ -169,7 +171,7 @@ final class HistoryFormatTest {
   }
 
   @Test
-  void what_is_written_is_read_back_equal(@TempDir Path dir) {
+  void histories_round_trip(@TempDir Path dir) {
     Seeds.check(
         100,
         random -> {

@@ -16,7 +16,7 @@ final class HistoryRecorderTest {
   private final HistoryRecorder recorder = new HistoryRecorder(4, now::incrementAndGet);
 
   @Test
-  void calls_are_recorded_with_their_ends_and_open_ones_are_unknown() {
+  void calls_are_recorded_with_their_outcomes_and_times() {
     Call put = recorder.invoke(1, "x", "put", 5);
     Call get = recorder.invoke(2, "x", "get", null);
     Call cas = recorder.invoke(3, "x", "cas", 6, 5);
@@ -34,7 +34,7 @@ final class HistoryRecorderTest {
   }
 
   @Test
-  void a_call_still_open_is_unknown_until_it_is_told() {
+  void a_call_is_unknown_until_it_is_completed() {
     Call get = recorder.invoke(2, "x", "get", null);
     assertThat(recorder.history()).isEqualTo(History.of(Calls.unknownGet(2, 1)));
     get.ok("a");
@@ -42,7 +42,7 @@ final class HistoryRecorderTest {
   }
 
   @Test
-  void a_call_ends_once() {
+  void a_call_can_be_completed_only_once() {
     Call call = recorder.invoke(1, "x", "put", 5);
     call.unknown();
     assertThatThrownBy(() -> call.ok(null))
@@ -52,7 +52,7 @@ final class HistoryRecorderTest {
   }
 
   @Test
-  void a_full_recorder_refuses_and_keeps_what_it_has() {
+  void a_full_recorder_rejects_calls_and_keeps_its_history() {
     for (int i = 0; i < 4; i++) {
       recorder.invoke(1, "x", "put", i).ok(null);
     }
@@ -65,7 +65,7 @@ final class HistoryRecorderTest {
   }
 
   @Test
-  void many_threads_record_at_once() throws InterruptedException {
+  void many_threads_can_record_concurrently() throws InterruptedException {
     HistoryRecorder recorder = new HistoryRecorder(800, Ticker.system());
     AtomicLong register = new AtomicLong();
     List<Thread> clients = new ArrayList<>();

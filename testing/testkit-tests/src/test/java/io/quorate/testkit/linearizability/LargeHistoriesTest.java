@@ -48,7 +48,7 @@ final class LargeHistoriesTest {
   }
 
   @Test
-  void a_violation_behind_unknown_writes_of_few_values_is_proved_by_an_excerpt() {
+  void a_violation_after_many_unknown_writes_is_proved_by_an_excerpt() {
     List<Operation> history = new ArrayList<>(execution(2));
     int at = 4_000;
     while (!history.get(at).op().equals("get") || history.get(at).outcome() != Outcome.OK) {

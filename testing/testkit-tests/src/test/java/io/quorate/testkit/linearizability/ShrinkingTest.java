@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is left of a violation is needed, and proves it. */
+/**
+ * Tests that shrinking keeps the operations that prove a violation.
+ */
 final class ShrinkingTest {
   private static final Linearizability<Register.Content> CHECKER =
       Linearizability.of(new Register());
@@ -39,7 +41,7 @@ final class ShrinkingTest {
 
   @Test
   void a_write_that_could_be_read_is_kept() {
-    // Without the first cas, the second would stand accused.
+    // Without the first cas, the second would wrongly appear to be the violation.
     assertThat(
             shrunk(
                 put(1, 0, 0, 1),
@@ -52,12 +54,14 @@ final class ShrinkingTest {
   }
 
   @Test
-  void an_unknown_write_that_could_excuse_a_read_is_kept() {
+  void an_unknown_write_that_could_explain_a_read_is_kept() {
     assertThat(shrunk(unknownPut(4, 1, 0), get(2, 1, 1, 2), put(1, 2, 3, 4), get(2, 1, 5, 6)))
         .contains(unknownPut(4, 1, 0), get(2, 1, 1, 2), get(2, 1, 5, 6));
   }
 
-  /** The reasons at {@link Linearizability#shrink}, tried: no excerpt accuses the innocent. */
+  /**
+   * Tests the soundness argument of {@link Linearizability#shrink}.
+   */
   @Test
   void every_excerpt_of_a_linearizable_history_is_linearizable() {
     Seeds.check(

@@ -26,7 +26,9 @@ final class ViolationPageTest {
     return ViolationPage.render("a title", violation(List.of(operations)));
   }
 
-  /** The drawing is well-formed by itself, so that nothing in it can end it early. */
+  /**
+   * Parses the page's SVG as XML, which also checks that it is well-formed.
+   */
   private static Document drawing(String page) throws Exception {
     String svg = page.substring(page.indexOf("<svg"), page.indexOf("</svg>") + "</svg>".length());
     return DocumentBuilderFactory.newInstance()
@@ -47,7 +49,7 @@ final class ViolationPageTest {
   }
 
   @Test
-  void operations_are_drawn_by_what_became_of_them() throws Exception {
+  void operations_are_styled_as_placed_or_refused() throws Exception {
     String page = page(put(1, 1, 0, 10), put(2, 2, 20, 30), unknownPut(4, 2, 5), get(3, 1, 40, 50));
     Document drawing = drawing(page);
     assertThat(groups(drawing, "refused"))
@@ -61,7 +63,7 @@ final class ViolationPageTest {
   }
 
   @Test
-  void an_unknown_operation_has_no_right_end() throws Exception {
+  void an_unknown_operation_is_drawn_open_ended() throws Exception {
     Document drawing =
         drawing(page(put(1, 1, 0, 10), unknownPut(4, 2, 5), get(3, 2, 40, 50), get(3, 1, 60, 70)));
     assertThat(groups(drawing, "unknown"))
@@ -74,7 +76,7 @@ final class ViolationPageTest {
   }
 
   @Test
-  void nothing_in_a_history_becomes_markup() throws Exception {
+  void text_from_the_history_is_escaped() throws Exception {
     String evil = "</title></text></svg><script>alert('1')</script>&\"\u0000\u0007\uD800";
     List<Operation> operations = new ArrayList<>();
     operations.add(Calls.on(evil, put(1, evil, 0, 10)));
@@ -87,7 +89,7 @@ final class ViolationPageTest {
   }
 
   @Test
-  void the_page_needs_nothing_else_and_follows_the_readers_colours() {
+  void the_page_is_self_contained_and_supports_dark_mode() {
     String page = page(get(1, 1, 0, 10));
     assertThat(page)
         .startsWith("<!DOCTYPE html>")
@@ -97,7 +99,7 @@ final class ViolationPageTest {
   }
 
   @Test
-  void of_a_large_history_the_neighbourhood_is_drawn() throws Exception {
+  void only_operations_near_the_violation_are_drawn_for_a_large_history() throws Exception {
     List<Operation> operations = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
       operations.add(put(i % 5, i, 10L * i, 10L * i + 30));
@@ -117,7 +119,7 @@ final class ViolationPageTest {
   }
 
   @Test
-  void long_values_are_cut() {
+  void long_values_are_truncated() {
     String page = page(put(1, "v".repeat(100_000), 0, 1), get(1, "w".repeat(100_000), 2, 3));
     assertThat(page).hasSizeLessThan(20_000);
   }

@@ -18,13 +18,12 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The coordinators' protocol dies at each of its points, on the logs that people use. Every order
- * of three branches takes minutes: {@code -Dquorate.branches=3}.
+ * Runs the crash-point tests of atomic commitment on the file and PostgreSQL logs. Use {@code -Dquorate.branches=3} to include three branches, which takes minutes.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("long")
 class CommitmentOnLogsTest {
-  private static final List<Fault> DEATHS = List.of(Fault.CRASH, Fault.PAUSE);
+  private static final List<Fault> CRASHES = List.of(Fault.CRASH, Fault.PAUSE);
   private static final int BRANCHES_MAX = Integer.getInteger("quorate.branches", 2);
 
   private static void survives(LogHome home) {
@@ -37,20 +36,20 @@ class CommitmentOnLogsTest {
   }
 
   private static void survives(String what, CrashPoints points, LogHome home) {
-    CrashReport report = points.only(DEATHS).faultsMax(1).on(home).exhaust();
+    CrashReport report = points.only(CRASHES).faultsMax(1).on(home).exhaust();
     System.out.println(home.getClass().getSimpleName() + " " + what + " branches: " + report);
     assertThat(report.ends()).containsKeys("done", "undone");
   }
 
   @Test
-  void in_files(@TempDir Path root) {
-    // Copied at each death.
+  void survives_every_crash_on_the_file_log(@TempDir Path root) {
+    // Small segments, because every simulated crash copies the directory.
     WalConfig tiny = WalConfig.defaults().segmentBytes(1 << 20).freeBytesMin(0);
     survives(new FileLogHome(root, FileLogConfig.defaults().withWal(tiny)));
   }
 
   @Test
-  void in_postgresql() throws Exception {
+  void survives_every_crash_on_postgresql() throws Exception {
     try (JdbcHome home = JdbcHome.forManyLogs(JdbcHome.postgres())) {
       survives(home);
     }

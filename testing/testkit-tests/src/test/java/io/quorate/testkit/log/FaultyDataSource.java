@@ -24,19 +24,24 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data source that can be broken: connections refused or cut, COMMIT intercepted, the database's
- * clock shifted. Everything else is the real driver's.
+ * Wraps a data source to inject faults. It can refuse or abort connections, intercept statements and commits, and shift the database's clock.
  */
 public final class FaultyDataSource implements DataSource {
 
-  /** What happens at a COMMIT. */
+  /**
+   * Intercepts a COMMIT.
+   */
   @FunctionalInterface
   public interface CommitFault {
-    /** Calls {@code commit} to let it happen, or not; may throw. */
+    /**
+     * Runs in place of the COMMIT, and calls {@code commit} if it should happen.
+     */
     void around(Connection real, SqlAction commit) throws SQLException;
   }
 
-  /** Something that talks to the database. */
+  /**
+   * An action that may throw {@link SQLException}.
+   */
   @FunctionalInterface
   public interface SqlAction {
     void run() throws SQLException;
@@ -62,26 +67,32 @@ public final class FaultyDataSource implements DataSource {
     this.clockShift = clockShift;
   }
 
-  /** Cuts all connections and refuses new ones, for good. */
+  /**
+   * Aborts all connections and refuses new ones.
+   */
   public void kill() {
     dead = true;
     cut();
   }
 
-  /** Cuts all connections. */
+  /**
+   * Aborts all open connections.
+   */
   public void cut() {
     for (Connection connection : open) {
       try {
         connection.abort(Runnable::run);
         connection.close();
       } catch (SQLException gone) {
-        // That is what was wanted.
+        // The connection is already closed.
       }
     }
     open.clear();
   }
 
-  /** Refuses new connections and cuts those that are open, or lets new ones in again. */
+  /**
+   * Starts or ends an outage. Starting one aborts the open connections.
+   */
   public void refuse(boolean refuse) {
     dead = refuse;
     if (refuse) {
@@ -97,7 +108,9 @@ public final class FaultyDataSource implements DataSource {
     statementFault = fault;
   }
 
-  /** Called before each connection that is asked for, on the thread that asks. */
+  /**
+   * Sets an action that runs on the caller's thread before each connection is opened.
+   */
   public void onConnect(SqlAction fault) {
     connectFault = fault;
   }
@@ -144,7 +157,9 @@ public final class FaultyDataSource implements DataSource {
     return invoke(connection, method, args);
   }
 
-  /** A statement that commits: after something else in one message, or by itself. */
+  /**
+   * Intercepts a statement that commits, either with a trailing COMMIT or through autocommit.
+   */
   private @Nullable Object onCommit(
       Connection connection, @Nullable Object statement, Method method, Object[] args)
       throws Throwable {

@@ -21,8 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Durable appends per second: the transaction log, and the bare write-ahead log beneath it, in
- * turn. Arguments: virtual threads, seconds for each run, runs.
+ * Compares the durable appends per second of the transaction log and of its write-ahead log alone. The arguments are the number of virtual threads, the seconds per run and the number of runs.
  */
 final class FileLogBench {
   private FileLogBench() {}

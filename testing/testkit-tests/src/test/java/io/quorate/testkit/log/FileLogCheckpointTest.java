@@ -45,7 +45,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checkpoints: what is needed is carried, the rest is given back. */
+/**
+ * Tests that checkpoints copy live transactions forward and reclaim the remaining space.
+ */
 class FileLogCheckpointTest {
   @TempDir Path root;
 
@@ -78,7 +80,7 @@ class FileLogCheckpointTest {
   @Tag("integration")
   @Test
   void a_hundred_thousand_transactions_keep_the_directory_small() throws Exception {
-    // Appends do not wait for a checkpoint: beside them, it may be late by any number of bytes.
+    // Checkpoints run inline, because background ones can lag behind the appends without bound.
     FileLogHome home = new FileLogHome(root, config(), Runnable::run);
     int longLived = 200;
     long bound;
@@ -174,7 +176,7 @@ class FileLogCheckpointTest {
   }
 
   @Test
-  void nothing_is_given_back_before_what_was_carried_is_durable() throws Exception {
+  void no_segment_is_deleted_before_its_copies_are_durable() throws Exception {
     FileLogWorld world = new FileLogWorld(new SimDisk(), FileLogWorld.SMALL);
     world.open();
     world.acquire();
@@ -194,21 +196,22 @@ class FileLogCheckpointTest {
         assertThat(after.log().read(tx("old"))).containsExactly(locking(begin(tx("old")), "a"));
         after.log().close();
       }
-      world.advance(FileLogWorld.RETENTION); // The next checkpoint carries nothing but "old".
+      // Expires the rest, so that a checkpoint copies only "old".
+      world.advance(FileLogWorld.RETENTION);
     }
     assertThat(checked).isGreaterThan(1);
     assertThat(world.log().stats().checkpoints()).isGreaterThan(1);
   }
 
   @Test
-  void a_transaction_larger_than_one_record_is_carried_whole() throws Exception {
-    // Of sizes that let a checkpoint cut it in every way.
+  void a_transaction_larger_than_one_record_survives_checkpoints() throws Exception {
+    // Varying the size moves the truncation point within the transaction.
     for (int records = 12; records <= 60; records += 6) {
-      carryWhole(records);
+      assertSurvivesCheckpoints(records);
     }
   }
 
-  private static void carryWhole(int records) throws Exception {
+  private static void assertSurvivesCheckpoints(int records) throws Exception {
     FileLogWorld world = new FileLogWorld(new SimDisk(), FileLogWorld.SMALL);
     world.open();
     world.acquire();
@@ -219,7 +222,7 @@ class FileLogCheckpointTest {
       all.add(next);
       world.append(next);
     }
-    // What is remembered grows, so that the cut does not always fall between two carried copies.
+    // A growing transaction shifts the truncation point, so that it sometimes falls inside a copy.
     TxId growing = tx("growing");
     world.append(begin(growing));
     long seen = 0;
@@ -239,7 +242,7 @@ class FileLogCheckpointTest {
   }
 
   @Test
-  void heads_survive_being_carried() throws Exception {
+  void a_checkpoint_preserves_transaction_heads_and_the_epoch() throws Exception {
     FileLogWorld world = new FileLogWorld(new SimDisk(), FileLogWorld.SMALL);
     world.open();
     world.acquire();
@@ -265,7 +268,7 @@ class FileLogCheckpointTest {
   }
 
   @Test
-  void an_ended_transaction_is_remembered_for_its_time_and_then_forgotten() throws Exception {
+  void a_finished_transaction_is_evicted_after_the_retention_time() throws Exception {
     FileLogWorld world = new FileLogWorld(new SimDisk(), FileLogWorld.SMALL);
     world.open();
     world.acquire();
@@ -282,11 +285,11 @@ class FileLogCheckpointTest {
     assertThat(world.log().stats()).returns(1, FileLogStats::live).returns(1, FileLogStats::ended);
     world.close();
     world.openAndCheck();
-    world.checkGoesOn();
+    world.checkStillWorks();
   }
 
   @Test
-  void ended_transactions_beyond_their_bytes_are_forgotten_oldest_first() throws Exception {
+  void the_size_limit_evicts_the_oldest_finished_transactions() throws Exception {
     FileLogWorld world =
         new FileLogWorld(new SimDisk(), FileLogWorld.SMALL.withRetainedBytesMax(4 << 10));
     world.open();
@@ -304,12 +307,12 @@ class FileLogCheckpointTest {
   }
 
   @Test
-  void an_executor_that_refuses_fails_no_append_and_only_delays_the_checkpoint() throws Exception {
+  void a_rejected_checkpoint_task_is_retried_and_fails_no_append() throws Exception {
     FileLogWorld world = new FileLogWorld(new SimDisk(), FileLogWorld.SMALL);
-    int[] asked = {0};
+    int[] submissions = {0};
     world.background =
         task -> {
-          if (asked[0]++ < 2) {
+          if (submissions[0]++ < 2) {
             throw new RejectedExecutionException("drill");
           }
           task.run();
@@ -321,10 +324,10 @@ class FileLogCheckpointTest {
       world.append(body(begin(tx("short-" + i)), new byte[900]), end(tx("short-" + i), 1));
       world.advance(FileLogWorld.RETENTION);
     }
-    assertThat(asked[0]).isEqualTo(3);
+    assertThat(submissions[0]).isEqualTo(3);
     world.close();
     world.wall = world.wall.plusSeconds(10);
     world.openAndCheck();
-    world.checkGoesOn();
+    world.checkStillWorks();
   }
 }

@@ -28,9 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * One life of a transaction log with everything in it: locks, parking, lazy records, epochs, time
- * that passes, retention that ends, checkpoints, a clean close. At every operation on the disk
- * something goes wrong; the log that comes after must be in a state it could have been in.
+ * Injects a fault at every disk operation of a workload that covers locks, parking, lazy records, epochs, expiry, checkpoints and a clean close. The recovered log must match a prefix of the workload that includes everything acknowledged.
  */
 class FileLogCrashTest {
 
@@ -39,20 +37,21 @@ class FileLogCrashTest {
   }
 
   /** Transactions that stay open and hold locks through all checkpoints. */
-  private static void stayOpen(FileLogWorld world, List<FileLogWorld.Step> steps) {
+  private static void addLongLived(FileLogWorld world, List<FileLogWorld.Step> steps) {
     for (int i = 0; i < 3; i++) {
       TxId tx = tx("open-" + i);
       String lock = "stock-" + i;
       steps.add(() -> world.append(locking(large(begin(tx)), lock)));
       steps.add(() -> world.append(lazy(step(tx, 1)), step(tx, 2)));
     }
-    TxId big = tx("open-big"); // Carried by several records: a crash may leave some of them.
+    // Its copy spans several records, so a crash can leave it incomplete.
+    TxId big = tx("open-big");
     steps.add(() -> world.append(large(begin(big))));
     for (int seq = 1; seq < 6; seq++) {
       LogRecord next = large(step(big, seq));
       steps.add(() -> world.append(lazy(next)));
     }
-    TxId ended = tx("ended-big"); // As large, and remembered for a while.
+    TxId ended = tx("ended-big"); // Equally large, but finished and retained.
     steps.add(() -> world.append(large(begin(ended))));
     for (int seq = 1; seq < 6; seq++) {
       LogRecord next = large(step(ended, seq));
@@ -63,8 +62,10 @@ class FileLogCrashTest {
     steps.add(() -> world.append(record(tx("open-2"), 3, Kind.PARK)));
   }
 
-  /** Transactions that come and go. */
-  private static void comeAndGo(
+  /**
+   * Adds short-lived transactions to the workload.
+   */
+  private static void addShortLived(
       FileLogWorld world, List<FileLogWorld.Step> steps, int from, int to) {
     for (int i = from; i < to; i++) {
       TxId tx = tx("short-" + i);
@@ -75,40 +76,42 @@ class FileLogCrashTest {
       steps.add(() -> world.append(lazy(end(tx, 3))));
       steps.add(() -> world.advance(Duration.ofMillis(700)));
     }
-    steps.add(world::lookAtTheTime);
+    steps.add(world::checkClock);
   }
 
-  /** The life, step by step; true if it came to its end. */
-  private static boolean live(FileLogWorld world) {
+  /**
+   * Runs the workload, and returns whether it completed without a failure.
+   */
+  private static boolean runWorkload(FileLogWorld world) {
     List<FileLogWorld.Step> steps = new ArrayList<>();
     steps.add(world::open);
     steps.add(world::acquire);
-    stayOpen(world, steps);
-    comeAndGo(world, steps, 0, 8);
+    addLongLived(world, steps);
+    addShortLived(world, steps, 0, 8);
     steps.add(world::acquire);
     steps.add(() -> world.append(step(tx("open-0"), 3)));
     steps.add(() -> world.advance(FileLogWorld.RETENTION));
-    steps.add(world::lookAtTheTime);
+    steps.add(world::checkClock);
     for (int from = 8; from < 26; from += 6) {
-      comeAndGo(world, steps, from, from + 6);
+      addShortLived(world, steps, from, from + 6);
       steps.add(() -> world.advance(FileLogWorld.RETENTION));
     }
     steps.add(() -> world.append(record(tx("open-2"), 4, Kind.RESOLVE)));
-    steps.add(() -> world.append(begin(tx("short-0")))); // Forgotten by now.
+    steps.add(() -> world.append(begin(tx("short-0")))); // Reuses an evicted ID.
     steps.add(world::close);
     steps.add(world::openAndCheck);
-    comeAndGo(world, steps, 26, 30);
+    addShortLived(world, steps, 26, 30);
     steps.add(world::close);
     return steps.stream().allMatch(world::survives);
   }
 
-  private static FileLogWorld unborn() {
+  private static FileLogWorld newWorld() {
     return new FileLogWorld(new SimDisk(), FileLogWorld.SMALL);
   }
 
-  private static int changesOfALife() {
-    FileLogWorld world = unborn();
-    assertThat(live(world)).isTrue();
+  private static int countDiskOperations() {
+    FileLogWorld world = newWorld();
+    assertThat(runWorkload(world)).isTrue();
     Set<Operation.Kind> kinds =
         world.disk.operations().stream().map(Operation::kind).collect(Collectors.toSet());
     assertThat(kinds).as("a checkpoint deletes").contains(Operation.Kind.DELETE);
@@ -119,13 +122,13 @@ class FileLogCrashTest {
   @Tag("long")
   @Test
   @Tag("trap-13")
-  void the_power_goes_at_every_operation() throws Exception {
-    int changes = changesOfALife();
+  void a_power_loss_at_every_operation_loses_nothing_acknowledged() throws Exception {
+    int changes = countDiskOperations();
     assertThat(changes).isBetween(150, 2000);
     for (int crash = 0; crash < changes; crash++) {
-      FileLogWorld world = unborn();
+      FileLogWorld world = newWorld();
       world.disk.plan(FaultPlan.at(crash, new Fault.PowerLoss(crash * 37 % 1500)));
-      assertThat(live(world)).as("crash at %d", crash).isFalse();
+      assertThat(runWorkload(world)).as("crash at %d", crash).isFalse();
       List<Choices> all =
           List.of(
               Choices.oldest(), Choices.newest(), Choices.seeded(crash), Choices.seeded(~crash));
@@ -139,11 +142,11 @@ class FileLogCrashTest {
   @Tag("integration")
   @Test
   void an_error_at_every_operation_loses_nothing_acknowledged() throws Exception {
-    int changes = changesOfALife();
+    int changes = countDiskOperations();
     for (int error = 0; error < changes; error++) {
-      FileLogWorld world = unborn();
+      FileLogWorld world = newWorld();
       world.disk.plan(FaultPlan.at(error, new Fault.Fail(error * 53 % 1500)));
-      live(world); // An error in a checkpoint, or in preparing a segment, is survived.
+      runWorkload(world); // May complete, because checkpoint and preallocation errors are not fatal.
       checkAfter(world, world.disk.copy().afterProcessDeath(), "error at " + error);
       checkAfter(
           world, world.disk.copy().afterPowerLoss(Choices.oldest()), "error, power at " + error);
@@ -154,9 +157,9 @@ class FileLogCrashTest {
   void a_full_disk_at_every_size_loses_nothing_acknowledged() throws Exception {
     int full = 0;
     for (int capacity = 8 << 10; capacity < 80 << 10; capacity += 1021) {
-      FileLogWorld world = unborn();
+      FileLogWorld world = newWorld();
       world.disk.capacityBytes(capacity);
-      full += live(world) ? 0 : 1;
+      full += runWorkload(world) ? 0 : 1;
       SimDisk left = world.disk.copy().afterPowerLoss(Choices.oldest());
       left.capacityBytes(Long.MAX_VALUE);
       checkAfter(world, left, "full at " + capacity);
@@ -166,10 +169,10 @@ class FileLogCrashTest {
 
   @Test
   @Tag("trap-9")
-  void a_batch_torn_at_every_byte_is_there_whole_or_not_at_all() throws Exception {
+  void appends_stay_atomic_when_a_batch_is_torn_at_any_byte() throws Exception {
     int bytes = 4096;
     for (int kept = 0; kept < bytes; kept++) {
-      FileLogWorld world = unborn();
+      FileLogWorld world = newWorld();
       world.open();
       world.acquire();
       TxId tx = tx("torn");
@@ -193,7 +196,7 @@ class FileLogCrashTest {
     try {
       FileLogWorld after = world.after(left);
       after.openAndCheck();
-      after.checkGoesOn();
+      after.checkStillWorks();
     } catch (Exception | AssertionError broken) {
       throw new AssertionError(what + ": " + broken, broken);
     }

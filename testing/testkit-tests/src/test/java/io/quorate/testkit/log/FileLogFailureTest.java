@@ -34,7 +34,9 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The disk says no. */
+/**
+ * Tests the file log under I/O errors, a full disk and its memory limits.
+ */
 class FileLogFailureTest {
 
   private static FileLogWorld opened() throws Exception {
@@ -50,7 +52,7 @@ class FileLogFailureTest {
 
   @Test
   @Tag("trap-11")
-  void a_decision_whose_write_or_force_fails_is_indeterminate_and_ends_the_log() throws Exception {
+  void a_failed_write_or_fsync_is_indeterminate_and_disables_the_log() throws Exception {
     for (Operation.Kind kind : Set.of(Operation.Kind.WRITE, Operation.Kind.FORCE)) {
       FileLogWorld world = opened();
       TxId tx = tx("decided");
@@ -81,12 +83,12 @@ class FileLogFailureTest {
       world.log().close();
       FileLogWorld after = world.after(world.disk.afterProcessDeath());
       after.openAndCheck();
-      after.checkGoesOn();
+      after.checkStillWorks();
     }
   }
 
   @Test
-  void time_stands_still_at_its_promise_while_it_cannot_be_extended() throws Exception {
+  void the_clock_stops_at_its_ceiling_while_the_log_cannot_be_written() throws Exception {
     FileLogWorld world = opened();
     failAll(world, Operation.Kind.FORCE);
     Instant before = world.log().now();
@@ -94,26 +96,26 @@ class FileLogFailureTest {
     Instant stuck = world.log().now();
     assertThat(stuck).isBetween(before, before.plusSeconds(1));
     assertThat(world.log().now()).isEqualTo(stuck);
-    world.lookAtTheTime();
+    world.checkClock();
 
     FileLogWorld after = world.after(world.disk.copy().afterPowerLoss(Choices.oldest()));
     after.wall = after.wall.minusSeconds(7200);
     after.open();
-    after.lookAtTheTime();
+    after.checkClock();
   }
 
   @Test
-  void a_time_given_out_without_a_record_of_its_own_is_not_gone_back_behind() throws Exception {
+  void the_clock_does_not_go_back_past_an_unrecorded_reading_after_a_crash() throws Exception {
     FileLogWorld world = opened();
-    world.lookAtTheTime();
+    world.checkClock();
     int changes = world.disk.changes();
     world.nanos += Duration.ofMillis(900).toNanos();
-    world.lookAtTheTime();
+    world.checkClock();
     assertThat(world.disk.changes()).as("costs nothing").isEqualTo(changes);
     FileLogWorld after = world.after(world.disk.copy().afterPowerLoss(Choices.oldest()));
     after.wall = after.wall.minusSeconds(7200);
     after.open();
-    after.lookAtTheTime();
+    after.checkClock();
     after.log().close();
     after.open();
     Instant reopened = after.log().now();
@@ -121,9 +123,9 @@ class FileLogFailureTest {
   }
 
   @Test
-  void each_way_to_look_at_a_lazy_record_makes_it_durable_first() throws Exception {
+  void every_query_flushes_a_lazy_record_before_returning_it() throws Exception {
     TxId tx = tx("lazy");
-    List<Function<FileLogWorld, Object>> looks =
+    List<Function<FileLogWorld, Object>> queries =
         List.of(
             world -> world.log().read(tx).getLast().seq(),
             world -> world.log().head(tx).orElseThrow().seq(),
@@ -135,11 +137,11 @@ class FileLogFailureTest {
                 throw new AssertionError(impossible);
               }
             });
-    for (Function<FileLogWorld, Object> look : looks) {
+    for (Function<FileLogWorld, Object> query : queries) {
       FileLogWorld world = opened();
       world.append(begin(tx));
       world.append(lazy(due(step(tx, 1), Instant.EPOCH)));
-      assertThat(look.apply(world)).isEqualTo(1);
+      assertThat(query.apply(world)).isEqualTo(1);
       FileLogWorld after = world.after(world.disk.copy().afterPowerLoss(Choices.oldest()));
       after.open();
       assertThat(after.log().read(tx)).hasSize(2);
@@ -162,7 +164,7 @@ class FileLogFailureTest {
   }
 
   @Test
-  void a_full_disk_refuses_new_transactions_while_open_ones_end_and_room_is_given_back()
+  void a_full_disk_rejects_only_new_transactions_until_space_is_reclaimed()
       throws Exception {
     FileLogWorld world = opened();
     for (int i = 0; i < 4; i++) {
@@ -198,11 +200,11 @@ class FileLogFailureTest {
     world.append(locking(begin(tx("z")), "lock-0"));
     FileLogWorld after = world.after(world.disk.afterPowerLoss(Choices.oldest()));
     after.openAndCheck();
-    after.checkGoesOn();
+    after.checkStillWorks();
   }
 
   @Test
-  void nothing_of_a_refused_begin_stays_behind() throws Exception {
+  void a_rejected_begin_leaves_no_entry_or_lock() throws Exception {
     FileLogWorld world = opened();
     world.append(locking(begin(tx("holder")), "a"));
     assertThatThrownBy(() -> world.append(locking(begin(tx("refused")), "b", "a")))
@@ -214,7 +216,7 @@ class FileLogFailureTest {
   }
 
   @Test
-  void live_bytes_beyond_their_bound_refuse_new_transactions_only() throws Exception {
+  void the_memory_limit_rejects_only_new_transactions() throws Exception {
     FileLogWorld world =
         new FileLogWorld(new SimDisk(), FileLogWorld.SMALL.withLiveBytesMax(64 << 10));
     world.open();
@@ -243,7 +245,7 @@ class FileLogFailureTest {
   }
 
   @Test
-  void an_append_larger_than_a_record_may_be_is_a_callers_error() throws Exception {
+  void an_oversized_append_is_an_illegal_argument() throws Exception {
     FileLogWorld world = opened();
     int max = FileLogWorld.SMALL.wal().recordBytesMax();
     assertThatIllegalArgumentException()

@@ -21,8 +21,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Stream;
 
 /**
- * Real directories. The death of a process leaves what the kernel has been given: the directory is
- * copied as it is at that moment, and the next life goes on in the copy.
+ * A fixture for file logs in real directories. It simulates killing the process by copying the directory as it is at that moment, and opens the next log in the copy.
  */
 final class FileLogHome implements LogHome {
   private final Path root;
@@ -33,13 +32,15 @@ final class FileLogHome implements LogHome {
       new AtomicReference<>(Instant.parse("2026-03-01T12:00:00Z"));
   private final ReadWriteLock changes = new ReentrantReadWriteLock();
   private Path directory;
-  private int lives;
+  private int crashes;
 
   FileLogHome(Path root, FileLogConfig config) {
     this(root, config, task -> Thread.ofVirtual().start(task));
   }
 
-  /** With checkpoints that run on {@code background}. */
+  /**
+   * Creates a fixture whose checkpoints run on {@code background}.
+   */
   FileLogHome(Path root, FileLogConfig config, Executor background) {
     this.root = root;
     this.config = config;
@@ -47,7 +48,9 @@ final class FileLogHome implements LogHome {
     this.directory = root.resolve("life-0");
   }
 
-  /** Segments of 8 MiB, no demand on the disk's free space. */
+  /**
+   * Returns a configuration with 8 MiB segments and no minimum of free disk space.
+   */
   static FileLogConfig small() {
     return FileLogConfig.defaults()
         .withWal(WalConfig.defaults().segmentBytes(8 << 20).freeBytesMin(0));
@@ -74,7 +77,7 @@ final class FileLogHome implements LogHome {
   @Override
   public void crash(TransactionLog log) throws IOException {
     Path left = directory;
-    directory = Files.createDirectory(root.resolve("life-" + ++lives));
+    directory = Files.createDirectory(root.resolve("life-" + ++crashes));
     // A copy that overlaps a write or a checkpoint could show a state that never existed.
     changes.writeLock().lock();
     try {
@@ -119,6 +122,6 @@ final class FileLogHome implements LogHome {
 
   @Override
   public void close() {
-    // The directories are the test's.
+    // The test owns the directories and deletes them.
   }
 }

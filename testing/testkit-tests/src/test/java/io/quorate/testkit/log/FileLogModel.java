@@ -15,18 +15,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a log must hold after a prefix of what was asked of it, by the shortest code that says so.
+ * A reference model that computes the expected state of a log from a sequence of requests.
  */
 final class FileLogModel {
 
-  /** One accepted request, in the order of the log. */
+  /**
+   * An append or, if it has no records, the start of an epoch.
+   */
   record Event(long epoch, Instant earliest, List<LogRecord> records) {
     boolean starts() {
       return records.isEmpty();
     }
   }
 
-  /** What is known of one transaction. */
+  /**
+   * The state of one transaction.
+   */
   private static final class Tx {
     final List<LogRecord> records = new ArrayList<>();
     long epoch;
@@ -55,18 +59,18 @@ final class FileLogModel {
   /** The state after {@code events}. */
   static FileLogModel after(List<Event> events) {
     FileLogModel model = new FileLogModel();
-    events.forEach(model::take);
+    events.forEach(model::apply);
     return model;
   }
 
-  private void take(Event event) {
+  private void apply(Event event) {
     newest = Math.max(newest, event.epoch());
     if (event.starts()) {
       return;
     }
     TxId id = event.records().getFirst().tx();
     if (event.records().getFirst().kind() == Kind.BEGIN) {
-      transactions.remove(id); // An id that was forgotten begins anew.
+      transactions.remove(id); // An evicted ID may be reused.
     }
     Tx tx = transactions.computeIfAbsent(id, unknown -> new Tx());
     tx.records.addAll(event.records());
@@ -78,14 +82,18 @@ final class FileLogModel {
     return newest;
   }
 
-  /** Ended transactions whose time of being remembered is over at {@code now}. */
+  /**
+   * Removes the finished transactions that have expired at {@code now}.
+   */
   void forget(Instant now, java.time.Duration retention) {
     transactions
         .values()
         .removeIf(tx -> tx.status() == Status.ENDED && !now.isBefore(tx.changedAt.plus(retention)));
   }
 
-  /** One line per transaction, to be compared with the same of a log. */
+  /**
+   * Formats one line per transaction, for comparison with the real log.
+   */
   String lines() {
     return transactions.values().stream()
         .map(tx -> line(tx.records, tx.status(), tx.last().due(), tx.epoch))
@@ -107,7 +115,9 @@ final class FileLogModel {
     return locks;
   }
 
-  /** The ids that are due at {@code now} for an epoch newer than all. */
+  /**
+   * Returns the IDs that are due at {@code now} for a newly acquired epoch.
+   */
   Set<TxId> due(Instant now) {
     Set<TxId> ids = new HashSet<>();
     transactions.forEach(

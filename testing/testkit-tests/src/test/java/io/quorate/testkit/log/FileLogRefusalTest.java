@@ -38,9 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A log that is refused is left as it was, byte by byte, with all that opening would have changed:
- * a torn end to be cut, a spare of another size, half of another. Only the file that carries the
- * lock tells who looked: while it is held, others must not be told an older owner's name.
+ * Tests that a log that fails to open is left byte for byte unchanged, including the torn tail and leftover spare files that recovery would otherwise repair. Only the lock file changes, because it must name its current holder.
  */
 class FileLogRefusalTest {
   @TempDir Path root;
@@ -60,7 +58,9 @@ class FileLogRefusalTest {
     return directory;
   }
 
-  /** The same log with the nth record of a type changed, or left out where the change is empty. */
+  /**
+   * Writes a log in which the nth record of a type is modified, or omitted if the result is empty.
+   */
   private Path rewritten(String name, int type, int nth, UnaryOperator<byte[]> change)
       throws Exception {
     Path directory = root.resolve(name);
@@ -91,7 +91,9 @@ class FileLogRefusalTest {
     return used;
   }
 
-  /** The start of a record that never was: what a crash leaves, and opening cuts. */
+  /**
+   * Appends the start of an incomplete record, as a crash would.
+   */
   private static void tearEnd(Path directory) throws IOException {
     edit(
         segment(directory),
@@ -101,7 +103,7 @@ class FileLogRefusalTest {
         });
   }
 
-  private static void litter(Path directory) throws IOException {
+  private static void addLeftoverFiles(Path directory) throws IOException {
     Files.write(directory.resolve("spare"), new byte[77]);
     Files.write(directory.resolve("spare.tmp"), new byte[1000]);
     Files.deleteIfExists(directory.resolve("owner.lock"));
@@ -122,7 +124,7 @@ class FileLogRefusalTest {
 
   private static Throwable assertRefusedUnchanged(Path directory, FileLogConfig config)
       throws IOException {
-    litter(directory);
+    addLeftoverFiles(directory);
     Map<String, String> before = files(directory);
     Throwable refusal = catchThrowable(() -> FileTransactionLog.open(directory, config));
     assertThat(refusal).isNotNull().hasMessageContaining(directory.toString());
@@ -131,10 +133,10 @@ class FileLogRefusalTest {
   }
 
   @Test
-  void what_is_to_be_repaired_is_repaired_where_nothing_is_to_be_refused() throws Exception {
+  void a_valid_log_is_repaired_when_it_is_opened() throws Exception {
     Path directory = written("good");
     tearEnd(directory);
-    litter(directory);
+    addLeftoverFiles(directory);
     Map<String, String> before = files(directory);
     try (WriteAheadLog wal = WriteAheadLog.open(directory, CONFIG.wal())) {
       assertThat(wal.recovery().verdict()).isEqualTo(Verdict.TORN);
@@ -145,7 +147,7 @@ class FileLogRefusalTest {
   }
 
   @Test
-  void a_newer_format_of_the_transaction_log() throws Exception {
+  void a_newer_transaction_log_format_is_rejected_unchanged() throws Exception {
     Path append =
         rewritten(
             "newer-append",
@@ -175,7 +177,7 @@ class FileLogRefusalTest {
   }
 
   @Test
-  void records_that_are_missing_or_make_no_sense() throws Exception {
+  void a_log_with_missing_or_malformed_records_is_rejected_unchanged() throws Exception {
     Path missing = rewritten("missing", 1, 0, bytes -> new byte[0]);
     Path cut = rewritten("cut", 1, 1, bytes -> Arrays.copyOf(bytes, bytes.length - 1));
     for (Path corrupt : List.of(missing, cut)) {
@@ -188,7 +190,7 @@ class FileLogRefusalTest {
   }
 
   @Test
-  void a_record_larger_than_the_configuration_allows() throws Exception {
+  void a_log_with_an_oversized_record_is_rejected_unchanged() throws Exception {
     Path directory = written("large");
     tearEnd(directory);
     FileLogConfig smaller = CONFIG.withWal(CONFIG.wal().recordBytesMax(8000));
@@ -198,10 +200,10 @@ class FileLogRefusalTest {
   }
 
   @Test
-  void a_rotten_record_and_a_suspect_end() throws Exception {
-    Path rotten = written("corrupt");
+  void a_corrupt_or_suspect_log_is_rejected_unchanged() throws Exception {
+    Path corrupted = written("corrupt");
     edit(
-        segment(rotten),
+        segment(corrupted),
         bytes -> {
           bytes[BLOCK + 48 + 5] ^= 1;
           return bytes;
@@ -213,8 +215,8 @@ class FileLogRefusalTest {
           Arrays.fill(bytes, usedBytes(bytes), usedBytes(bytes) + 48, (byte) 0x11);
           return bytes;
         });
-    for (Path bad : List.of(rotten, suspect)) {
-      Verdict verdict = bad.equals(rotten) ? Verdict.ROTTEN : Verdict.SUSPECT;
+    for (Path bad : List.of(corrupted, suspect)) {
+      Verdict verdict = bad.equals(corrupted) ? Verdict.ROTTEN : Verdict.SUSPECT;
       assertThat(assertRefusedUnchanged(bad, CONFIG))
           .isInstanceOf(LogCorruptException.class)
           .hasMessageContaining(verdict.name());
@@ -222,7 +224,7 @@ class FileLogRefusalTest {
   }
 
   @Test
-  void a_newer_format_of_the_write_ahead_log() throws Exception {
+  void a_newer_write_ahead_log_format_is_rejected_unchanged() throws Exception {
     Path directory = written("newer-wal");
     tearEnd(directory);
     edit(

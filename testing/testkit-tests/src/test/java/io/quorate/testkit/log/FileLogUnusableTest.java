@@ -29,14 +29,18 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A directory that cannot be used is named, and what to do about it. */
+/**
+ * Tests that the error for an unusable directory gives its path and a remedy.
+ */
 class FileLogUnusableTest {
   @TempDir Path dir;
 
   private static final FileLogConfig CONFIG =
       FileLogConfig.defaults().withWal(WalConfig.defaults().segmentBytes(64 << 10).freeBytesMin(0));
 
-  /** A process of its own that owns a log until its input ends. */
+  /**
+   * A child process that keeps a log open until its standard input is closed.
+   */
   static final class Holder {
     private Holder() {}
 
@@ -56,7 +60,7 @@ class FileLogUnusableTest {
   }
 
   @Test
-  void a_directory_in_which_even_a_superuser_may_not_write() {
+  void a_system_directory_is_rejected_with_advice() {
     Path sealed = Path.of("/sys/kernel");
     assumeTrue(
         Files.isDirectory(sealed), "only Linux has a directory that root cannot write to either");
@@ -70,7 +74,7 @@ class FileLogUnusableTest {
   }
 
   @Test
-  void a_directory_without_the_right_to_write() throws Exception {
+  void a_read_only_directory_opens_once_its_permissions_are_fixed() throws Exception {
     write(dir);
     Files.delete(dir.resolve("owner.lock"));
     Set<PosixFilePermission> before = Files.getPosixFilePermissions(dir);
@@ -90,7 +94,7 @@ class FileLogUnusableTest {
   }
 
   @Test
-  void a_directory_that_a_living_process_owns() throws Exception {
+  void a_directory_locked_by_another_process_is_rejected_with_its_pid() throws Exception {
     write(dir);
     Process holder =
         new ProcessBuilder(

@@ -36,9 +36,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction log on a simulated disk, single-threaded, next to the list of all it was asked, so
- * that after each crash its state can be compared with that after some prefix of the list: at least
- * what was acknowledged, at most what was asked.
+ * A single-threaded harness for a file log on a simulated disk. It records every request, so that the state after a crash can be compared with {@link FileLogModel}. That state must match a prefix of the requests that includes all acknowledged ones.
  */
 final class FileLogWorld {
   static final Duration RETENTION = Duration.ofHours(1);
@@ -60,7 +58,7 @@ final class FileLogWorld {
   Instant wall = Instant.parse("2026-03-01T12:00:00Z");
   Executor background = Runnable::run;
 
-  final List<FileLogModel.Event> asked = new ArrayList<>();
+  final List<FileLogModel.Event> requests = new ArrayList<>();
   int acknowledged;
   long carriedBytes;
   Instant lastNow = Instant.MIN;
@@ -77,12 +75,14 @@ final class FileLogWorld {
     return requireNonNull(log, "log");
   }
 
-  /** What goes on after a crash that left {@code left}. */
+  /**
+   * Returns a harness with the same history, on the disk that a crash has left.
+   */
   FileLogWorld after(SimDisk left) {
     FileLogWorld next = new FileLogWorld(left, config);
     next.nanos = nanos;
     next.wall = wall;
-    next.asked.addAll(asked);
+    next.requests.addAll(requests);
     next.acknowledged = acknowledged;
     next.lastNow = lastNow;
     return next;
@@ -102,46 +102,54 @@ final class FileLogWorld {
   }
 
   void acquire() throws TransactionLogException {
-    asked.add(new FileLogModel.Event(nextEpoch(), wall, List.of()));
+    requests.add(new FileLogModel.Event(nextEpoch(), wall, List.of()));
     epoch = log().acquire("node-1", Duration.ofSeconds(10));
-    assertThat(epoch.number()).isEqualTo(asked.getLast().epoch());
-    acknowledged = asked.size();
+    assertThat(epoch.number()).isEqualTo(requests.getLast().epoch());
+    acknowledged = requests.size();
   }
 
   private long nextEpoch() {
-    return asked.stream().mapToLong(FileLogModel.Event::epoch).max().orElse(0) + 1;
+    return requests.stream().mapToLong(FileLogModel.Event::epoch).max().orElse(0) + 1;
   }
 
-  /** Appends; what it is refused counts as not asked. */
+  /**
+   * Appends records, and adds them to the history unless they are definitely rejected.
+   */
   void append(LogRecord... records) throws TransactionLogException {
     List<LogRecord> all = List.of(records);
-    asked.add(new FileLogModel.Event(epoch.number(), wall, all));
+    requests.add(new FileLogModel.Event(epoch.number(), wall, all));
     try {
       log().append(epoch, all);
     } catch (TransactionLogException | LogUnavailableException | IllegalStateException refused) {
-      asked.removeLast(); // Nothing was written, they say.
+      requests.removeLast(); // These exceptions guarantee that nothing was written.
       throw refused;
     }
     if (all.stream().anyMatch(r -> r.force() == Force.FORCED)) {
-      acknowledged = asked.size();
+      acknowledged = requests.size();
     }
   }
 
-  /** Takes a time, which must never come again. */
-  void lookAtTheTime() {
+  /**
+   * Reads the log's clock and asserts that it has not gone backwards.
+   */
+  void checkClock() {
     Instant now = log().now();
     assertThat(now).isAfterOrEqualTo(lastNow);
     lastNow = now;
   }
 
-  /** All is durable behind a close. */
+  /**
+   * Closes the log, which acknowledges all requests.
+   */
   void close() {
     carriedBytes += log().stats().carriedBytes();
     log().close();
-    acknowledged = asked.size();
+    acknowledged = requests.size();
   }
 
-  /** Runs one step of a life; false if the world ended it. */
+  /**
+   * Runs one step, and returns false if the log failed or rejected it.
+   */
   boolean survives(Step step) {
     try {
       step.run();
@@ -153,7 +161,9 @@ final class FileLogWorld {
     }
   }
 
-  /** A step of a life. */
+  /**
+   * One step of a workload.
+   */
   interface Step {
     void run() throws TransactionLogException;
   }
@@ -166,44 +176,48 @@ final class FileLogWorld {
         .collect(Collectors.joining("\n"));
   }
 
-  /** Opens the log and compares all it shows with the model. */
+  /**
+   * Opens the log and compares its records, due transactions and locks with the model.
+   */
   void openAndCheck() throws TransactionLogException {
     open();
     String found = lines();
     FileLogModel model = null;
-    for (int prefix = acknowledged; prefix <= asked.size(); prefix++) {
-      FileLogModel candidate = FileLogModel.after(asked.subList(0, prefix));
+    for (int prefix = acknowledged; prefix <= requests.size(); prefix++) {
+      FileLogModel candidate = FileLogModel.after(requests.subList(0, prefix));
       candidate.forget(wall, RETENTION);
       if (candidate.lines().equals(found)) {
         model = candidate;
-        asked.subList(prefix, asked.size()).removeIf(lost -> !lost.starts());
+        requests.subList(prefix, requests.size()).removeIf(lost -> !lost.starts());
         break;
       }
     }
     if (model == null) {
-      FileLogModel least = FileLogModel.after(asked.subList(0, acknowledged));
+      FileLogModel least = FileLogModel.after(requests.subList(0, acknowledged));
       least.forget(wall, RETENTION);
       assertThat(found)
-          .as("of %d asked, %d acknowledged", asked.size(), acknowledged)
+          .as("of %d asked, %d acknowledged", requests.size(), acknowledged)
           .isEqualTo(least.lines());
       throw new AssertionError("unreachable");
     }
-    lookAtTheTime();
+    checkClock();
     long newestKnown = model.newest();
     epoch = log().acquire("node-1", Duration.ofSeconds(10));
     assertThat(epoch.number()).isGreaterThan(newestKnown);
-    asked.add(new FileLogModel.Event(epoch.number(), wall, List.of()));
-    acknowledged = asked.size();
+    requests.add(new FileLogModel.Event(epoch.number(), wall, List.of()));
+    acknowledged = requests.size();
     Set<TxId> due = new HashSet<>();
     log().due(epoch, 100_000).forEach(head -> due.add(head.tx()));
     assertThat(due).isEqualTo(model.due(log().now()));
     assertThat(heldLocks(model)).isEqualTo(model.locks());
   }
 
-  /** Tries to take every lock there ever was. */
+  /**
+   * Finds the holders of all locks in the history by trying to acquire them.
+   */
   private Map<String, TxId> heldLocks(FileLogModel model) throws TransactionLogException {
     Set<String> names = new HashSet<>(model.locks().keySet());
-    asked.forEach(event -> event.records().forEach(r -> names.addAll(r.locks())));
+    requests.forEach(event -> event.records().forEach(r -> names.addAll(r.locks())));
     Map<String, TxId> held = new TreeMap<>();
     TxId probe = new TxId("probe-" + epoch.number());
     int seq = 0;
@@ -220,8 +234,10 @@ final class FileLogWorld {
     return held;
   }
 
-  /** The log works: what is open goes on, new ones begin, old epochs are refused. */
-  void checkGoesOn() throws TransactionLogException {
+  /**
+   * Checks that open transactions can finish, new ones can start and old epochs are fenced.
+   */
+  void checkStillWorks() throws TransactionLogException {
     for (TxHead head : log().list(EnumSet.of(Status.OPEN, Status.PARKED), null, 100_000)) {
       append(TestRecords.end(head.tx(), head.seq() + 1));
     }

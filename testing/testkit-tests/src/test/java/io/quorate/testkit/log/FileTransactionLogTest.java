@@ -4,7 +4,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every promise of a transaction log, kept by the one in a directory. */
+/**
+ * The transaction log contract on the file log.
+ */
 @Tag("repeat")
 final class FileTransactionLogTest extends TransactionLogContract {
   @TempDir Path root;

@@ -12,7 +12,9 @@ enum JdbcDatabases {
   POSTGRESQL,
   H2;
 
-  /** A home of its own. */
+  /**
+   * Creates an isolated fixture on this database.
+   */
   JdbcHome home(UnaryOperator<JdbcLogConfig.Builder> options) {
     return new JdbcHome(
         switch (this) {
@@ -28,7 +30,9 @@ enum JdbcDatabases {
     return home(builder -> builder);
   }
 
-  /** Changes the tables behind the log's back. */
+  /**
+   * Runs an update directly on the tables, bypassing the log.
+   */
   static int run(JdbcHome home, String sql) throws SQLException {
     try (Connection connection = home.connection();
         Statement statement = connection.createStatement()) {

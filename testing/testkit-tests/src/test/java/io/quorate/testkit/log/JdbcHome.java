@@ -26,12 +26,18 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** A shard of a JDBC log on a real database, with clocks that the test moves. */
 public final class JdbcHome implements LogHome {
 
-  /** The database a home is on. */
+  /**
+   * The database server of a fixture.
+   */
   public interface Server {
-    /** Connections by which those of {@code owner} can be told from others. */
+    /**
+     * Returns a data source whose connections can be identified as those of {@code owner}.
+     */
     DataSource dataSource(String owner) throws SQLException;
 
-    /** Makes sure that no connection of {@code owner} is left at work. */
+    /**
+     * Returns once no connection of {@code owner} can still write.
+     */
     void terminate(String owner) throws SQLException;
 
     default void close() throws SQLException {}
@@ -92,9 +98,7 @@ public final class JdbcHome implements LogHome {
   }
 
   /**
-   * For many logs one after the other: each has a single connection, which is all it needs, and
-   * finds its tables there. To connect and to look at all tables costs the server more than the
-   * transactions in between.
+   * Creates a fixture for opening many logs in sequence. Connecting and checking the schema would dominate the run time, so each log has one connection and the tables are created only once.
    */
   public static JdbcHome forManyLogs(Server server) throws SQLException {
     DataSource source = server.dataSource("tables");
@@ -144,7 +148,9 @@ public final class JdbcHome implements LogHome {
     return requireNonNull(opened.get(log), "not a log of this home");
   }
 
-  /** What to break below a log. */
+  /**
+   * Returns the fault injector between a log and its database.
+   */
   public FaultyDataSource faults(TransactionLog log) {
     return parts(log).faults();
   }
@@ -154,12 +160,16 @@ public final class JdbcHome implements LogHome {
     return parts(log).pool();
   }
 
-  /** Connections nobody breaks, for a look at the tables. */
+  /**
+   * Opens a connection without fault injection, for inspecting the tables.
+   */
   public Connection connection() throws SQLException {
     return dataSource().getConnection();
   }
 
-  /** Where {@link #connection} comes from. */
+  /**
+   * Returns the data source of {@link #connection}.
+   */
   public DataSource dataSource() throws SQLException {
     return server.dataSource("looker");
   }
@@ -212,7 +222,9 @@ public final class JdbcHome implements LogHome {
     return postgres("");
   }
 
-  /** The same with command-line options for each session. */
+  /**
+   * Like {@link #postgres()}, with command-line options for each session.
+   */
   public static Server postgres(String options) {
     return new Server() {
       @Override
@@ -229,7 +241,9 @@ public final class JdbcHome implements LogHome {
     };
   }
 
-  /** An H2 of its own, in memory or in a file. A crash of a log crashes a database in a file. */
+  /**
+   * A dedicated H2 database. If it is in a file, crashing a log also crashes the database.
+   */
   public static Server h2(String url) {
     return new Server() {
       @Override
@@ -251,7 +265,9 @@ public final class JdbcHome implements LogHome {
         shutDown();
       }
 
-      /** Immediately: the usual way fails now and then by an assertion of H2's own, issue 3764. */
+      /**
+       * Shuts down immediately, because a normal shutdown occasionally fails an assertion inside H2.
+       */
       private void shutDown() throws SQLException {
         try (Connection connection = dataSource("").getConnection();
             Statement statement = connection.createStatement()) {
@@ -273,7 +289,9 @@ public final class JdbcHome implements LogHome {
         return MySql.dataSource(MySql.shared(product).create("log"));
       }
 
-      /** The pool has closed its sockets, and no request is a whole transaction. */
+      /**
+       * Waits for running commits. The sockets are already closed, so no other statement can still commit.
+       */
       @Override
       public void terminate(String owner) throws SQLException {
         String busy =

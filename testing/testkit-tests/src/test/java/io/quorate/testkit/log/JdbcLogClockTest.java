@@ -29,19 +29,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The log's time while the database is unavailable, on a real PostgreSQL and a ticker of the
- * test's.
+ * Tests the log's clock during PostgreSQL outages. The clock may not pass a ceiling that is stored in the database, and which a background write raises.
  */
 @Tag("repeat")
 final class JdbcLogClockTest {
-  /** Longer than a ceiling lasts. */
+  /**
+   * Long enough to move the clock past its ceiling.
+   */
   private static final Duration BEYOND = Duration.ofSeconds(10);
 
   private static final Duration CEILING = Duration.ofSeconds(2);
   private static final Duration RETRY = Duration.ofMillis(200);
 
   private final AtomicLong nanos = new AtomicLong();
-  private final AtomicInteger asked = new AtomicInteger();
+  private final AtomicInteger attempts = new AtomicInteger();
   private final FaultyDataSource source =
       new FaultyDataSource(PostgresServer.dataSource("clock"), () -> Duration.ZERO);
   private JdbcTransactionLog log;
@@ -67,7 +68,7 @@ final class JdbcLogClockTest {
   }
 
   /**
-   * Callers share a raise that is in flight, and would never reach a fault that is set after it.
+   * Returns the time once no ceiling update is in flight. Callers would otherwise share that update and miss the fault that the test injects next.
    */
   private Instant nowWithNoRaiseInFlight() {
     Instant start = log.now();
@@ -77,7 +78,7 @@ final class JdbcLogClockTest {
   }
 
   @Test
-  void callers_share_a_raise_that_began_before_them() throws Exception {
+  void callers_share_a_ceiling_update_that_is_in_flight() throws Exception {
     Instant unused = nowWithNoRaiseInFlight();
     CountDownLatch committing = new CountDownLatch(1);
     CountDownLatch mayCommit = new CountDownLatch(1);
@@ -87,14 +88,15 @@ final class JdbcLogClockTest {
           awaitLatch(mayCommit);
           commit.run();
         });
-    nanos.addAndGet(CEILING.minus(RETRY).toNanos()); // Close to the ceiling: a raise begins early.
+    // Near the ceiling, an update starts in advance.
+    nanos.addAndGet(CEILING.minus(RETRY).toNanos());
     Instant before = log.now();
     try {
       awaitLatch(committing);
-      source.onConnect(asked::incrementAndGet);
+      source.onConnect(attempts::incrementAndGet);
       nanos.addAndGet(BEYOND.toNanos());
       assertThat(log.now()).isBetween(before, before.plus(CEILING));
-      assertThat(asked).hasValue(0);
+      assertThat(attempts).hasValue(0);
     } finally {
       mayCommit.countDown();
     }
@@ -102,13 +104,13 @@ final class JdbcLogClockTest {
   }
 
   @Test
-  void nobody_waits_for_a_connection_to_learn_the_time() throws Exception {
+  void reading_the_clock_does_not_hang_on_an_exhausted_pool() throws Exception {
     Instant before = nowWithNoRaiseInFlight();
     nanos.addAndGet(BEYOND.toNanos());
     CountDownLatch givenUp = new CountDownLatch(1);
     source.onConnect(
         () -> {
-          asked.incrementAndGet();
+          attempts.incrementAndGet();
           awaitLatch(givenUp);
           throw new SQLTransientConnectionException("no connection in the pool's time");
         });
@@ -121,8 +123,9 @@ final class JdbcLogClockTest {
         for (Future<Instant> one : all) {
           assertThat(one.get(30, SECONDS)).isBetween(before, before.plus(CEILING));
         }
-        await().until(() -> asked.get() > 0); // The callers may give up before the raise has begun.
-        assertThat(asked).as("one raises the ceiling for all").hasValue(1);
+        // The callers may return before the update has started.
+        await().until(() -> attempts.get() > 0);
+        assertThat(attempts).as("one raises the ceiling for all").hasValue(1);
       } finally {
         givenUp.countDown();
       }
@@ -130,7 +133,7 @@ final class JdbcLogClockTest {
   }
 
   @Test
-  void time_stands_still_without_an_error_and_the_database_is_not_asked_by_every_caller()
+  void during_an_outage_the_clock_stops_and_retries_with_backoff()
       throws Exception {
     Instant before = nowWithNoRaiseInFlight();
     nanos.addAndGet(BEYOND.toNanos());
@@ -138,18 +141,18 @@ final class JdbcLogClockTest {
     source.onConnect(
         () -> {
           raising.add(Thread.currentThread());
-          asked.incrementAndGet();
+          attempts.incrementAndGet();
           throw new SQLTransientConnectionException("away", "08001");
         });
-    await().until(() -> !log.now().isAfter(before.plus(CEILING)) && asked.get() == 1);
-    raising.getLast().join(); // The pause before the next attempt counts from its end.
+    await().until(() -> !log.now().isAfter(before.plus(CEILING)) && attempts.get() == 1);
+    raising.getLast().join(); // The backoff starts when the failed attempt ends.
     Instant still = log.now();
     for (int i = 0; i < 50; i++) {
       assertThat(log.now()).isEqualTo(still);
     }
-    assertThat(asked).hasValue(1);
+    assertThat(attempts).hasValue(1);
     nanos.addAndGet(RETRY.toNanos());
-    await().until(() -> log.now().equals(still) && asked.get() == 2);
+    await().until(() -> log.now().equals(still) && attempts.get() == 2);
     raising.getLast().join();
     source.onConnect(() -> {});
     nanos.addAndGet(RETRY.toNanos());
@@ -157,19 +160,19 @@ final class JdbcLogClockTest {
   }
 
   @Test
-  void what_a_failed_raise_leaves_behind_does_not_fail_the_append_behind_it() throws Exception {
+  void a_failed_ceiling_update_does_not_fail_the_next_append() throws Exception {
     Instant unused = nowWithNoRaiseInFlight();
     nanos.addAndGet(BEYOND.toNanos());
     source.onStatement(
         (connection, sql) -> {
-          if (sql.contains("set clock") && asked.incrementAndGet() == 1) {
+          if (sql.contains("set clock") && attempts.incrementAndGet() == 1) {
             try (Statement statement = connection.createStatement()) {
               statement.execute("select 1 / 0");
             }
           }
         });
     log.append(epoch, List.of(begin(tx("t"))));
-    assertThat(asked).hasValue(1);
+    assertThat(attempts).hasValue(1);
     assertThat(log.read(tx("t"))).hasSize(1);
   }
 

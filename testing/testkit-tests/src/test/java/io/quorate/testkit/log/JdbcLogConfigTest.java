@@ -11,7 +11,9 @@ import java.util.function.UnaryOperator;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 
-/** What a configuration refuses, before anything is opened. */
+/**
+ * Tests the defaults and the validation of the JDBC log's configuration.
+ */
 final class JdbcLogConfigTest {
 
   @Test

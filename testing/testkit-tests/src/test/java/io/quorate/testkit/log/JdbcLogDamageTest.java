@@ -28,14 +28,16 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Rows that no log has written: named where they are met, and nobody else's trouble. */
+/**
+ * Tests that a corrupt row is identified in the error, and does not affect other transactions.
+ */
 final class JdbcLogDamageTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
 
   /** A time no {@code Instant} can hold. */
-  private static final String NEVER = "1000000000000000000";
+  private static final String OUT_OF_RANGE = "1000000000000000000";
 
-  // A scene begins by setting all three.
+  // All three are set before each scenario runs.
   @SuppressWarnings("NullAway.Init")
   private JdbcHome home;
 
@@ -45,22 +47,25 @@ final class JdbcLogDamageTest {
   @SuppressWarnings("NullAway.Init")
   private Epoch epoch;
 
-  /** What is done with a log and three begun transactions. */
-  private interface Scene {
+  /**
+   * A test body that runs against a log with three open transactions.
+   */
+  private interface Scenario {
     void play() throws Exception;
   }
 
-  private void on(JdbcDatabases database, Scene scene) throws Exception {
+  private void on(JdbcDatabases database, Scenario scenario) throws Exception {
     try (JdbcHome ownHome = database.home();
         JdbcTransactionLog ownLog = ownHome.open()) {
       home = ownHome;
       log = ownLog;
       epoch = log.acquire("node-1", LEASE);
       for (String id : List.of("a", "t", "z")) {
-        // Not log.now(): it begins a raise of the clock, whose COMMIT would meet a test's fault.
+        // log.now() would start a background clock update, whose COMMIT could consume an injected
+        // fault.
         log.append(epoch, List.of(due(begin(tx(id)), Instant.EPOCH)));
       }
-      scene.play();
+      scenario.play();
     }
   }
 
@@ -77,15 +82,15 @@ final class JdbcLogDamageTest {
 
   @ParameterizedTest
   @EnumSource
-  void a_value_that_means_nothing_is_named_with_its_row(JdbcDatabases database) throws Exception {
+  void an_invalid_value_is_reported_with_its_row_and_column(JdbcDatabases database) throws Exception {
     on(
         database,
         () -> {
           log.append(epoch, List.of(step(tx("t"), 1)));
           alter("update tx_log set kind = kind + 8");
           assertDamaged(() -> log.read(tx("t")), "transaction t record 0", "column kind", "8");
-          alter("update tx_log set kind = seq, due = " + NEVER);
-          assertDamaged(() -> log.read(tx("t")), "transaction t record 0", "column due", NEVER);
+          alter("update tx_log set kind = seq, due = " + OUT_OF_RANGE);
+          assertDamaged(() -> log.read(tx("t")), "transaction t record 0", "column due", OUT_OF_RANGE);
           alter("update tx_log set due = null, locks = 'a\\u00'");
           assertDamaged(
               () -> log.read(tx("t")), "transaction t record 0", "column locks", "a\\u00");
@@ -96,8 +101,8 @@ final class JdbcLogDamageTest {
 
           alter("update tx_head set status = 7");
           assertDamaged(() -> log.head(tx("t")), "transaction t", "column status", "7");
-          alter("update tx_head set status = 0, changed = " + NEVER);
-          assertDamaged(() -> log.head(tx("t")), "transaction t", "column changed", NEVER);
+          alter("update tx_head set status = 0, changed = " + OUT_OF_RANGE);
+          assertDamaged(() -> log.head(tx("t")), "transaction t", "column changed", OUT_OF_RANGE);
         });
   }
 
@@ -116,12 +121,12 @@ final class JdbcLogDamageTest {
 
   @ParameterizedTest
   @EnumSource
-  void what_is_due_and_listed_leaves_a_damaged_row_out_and_nothing_else(JdbcDatabases database)
+  void due_and_list_skip_only_the_corrupt_row(JdbcDatabases database)
       throws Exception {
     on(
         database,
         () -> {
-          alter("update tx_head set started = " + NEVER);
+          alter("update tx_head set started = " + OUT_OF_RANGE);
           for (int again = 0; again < 2; again++) {
             assertThat(log.due(epoch, 2)).extracting(TxHead::tx).containsExactly(tx("a"), tx("z"));
             assertThat(log.list(Set.of(TxHead.Status.OPEN), null, 2))
@@ -134,7 +139,7 @@ final class JdbcLogDamageTest {
 
   @ParameterizedTest
   @EnumSource
-  void an_append_to_a_damaged_head_is_refused_and_the_log_goes_on(JdbcDatabases database)
+  void an_append_to_a_corrupt_head_fails_and_the_log_stays_usable(JdbcDatabases database)
       throws Exception {
     on(
         database,
@@ -154,19 +159,19 @@ final class JdbcLogDamageTest {
 
   @ParameterizedTest
   @EnumSource
-  void an_append_to_tables_that_disagree_is_refused_at_once_and_no_other(JdbcDatabases database)
+  void inconsistent_tables_fail_only_the_affected_append(JdbcDatabases database)
       throws Exception {
     on(
         database,
         () -> {
-          doubleTheRecord();
+          insertRecordBeyondHead();
           CountDownLatch held = new CountDownLatch(1);
-          CountDownLatch goOn = new CountDownLatch(1);
+          CountDownLatch resume = new CountDownLatch(1);
           home.faults(log)
               .onCommit(
                   (connection, commit) -> {
                     held.countDown();
-                    await(goOn);
+                    await(resume);
                     commit.run();
                   });
           List<FutureTask<Void>> others = new ArrayList<>();
@@ -177,7 +182,7 @@ final class JdbcLogDamageTest {
           for (int i = 0; i < 5; i++) {
             others.add(start(begin(tx("other-" + i))));
           }
-          goOn.countDown();
+          resume.countDown();
           assertDamaged(
               () -> {
                 try {
@@ -198,12 +203,12 @@ final class JdbcLogDamageTest {
 
   @ParameterizedTest
   @EnumSource
-  void a_lazy_append_to_tables_that_disagree_holds_nobody_up(JdbcDatabases database)
+  void a_lazy_append_to_inconsistent_tables_does_not_block_others(JdbcDatabases database)
       throws Exception {
     on(
         database,
         () -> {
-          doubleTheRecord();
+          insertRecordBeyondHead();
           log.append(epoch, List.of(lazy(step(tx("t"), 1))));
           log.append(epoch, List.of(step(tx("a"), 1)));
           log.append(epoch, List.of(step(tx("a"), 2)));
@@ -213,20 +218,22 @@ final class JdbcLogDamageTest {
 
   @ParameterizedTest
   @EnumSource
-  void a_damaged_row_of_the_epoch_is_named(JdbcDatabases database) throws Exception {
+  void a_corrupt_epoch_row_is_reported(JdbcDatabases database) throws Exception {
     on(
         database,
         () -> {
           run(
               home,
-              "update tx_epoch set expires = " + NEVER + " where shard = '" + home.shard() + "'");
-          assertDamaged(() -> log.acquire("node-2", LEASE), "epoch", "column expires", NEVER);
+              "update tx_epoch set expires = " + OUT_OF_RANGE + " where shard = '" + home.shard() + "'");
+          assertDamaged(() -> log.acquire("node-2", LEASE), "epoch", "column expires", OUT_OF_RANGE);
           run(home, "update tx_epoch set expires = 0 where shard = '" + home.shard() + "'");
         });
   }
 
-  /** A record behind the one the head of t says is the last. */
-  private void doubleTheRecord() throws SQLException {
+  /**
+   * Inserts a record for transaction t beyond the last sequence number in its head row.
+   */
+  private void insertRecordBeyondHead() throws SQLException {
     run(
         home,
         "insert into tx_log select shard, tx, 1, 1, forced, due, locks, epoch, body from tx_log"

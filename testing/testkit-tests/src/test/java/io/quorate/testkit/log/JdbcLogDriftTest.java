@@ -13,16 +13,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The log's time stays with the database's. */
+/**
+ * Tests that the log's clock does not drift away from the database's.
+ */
 final class JdbcLogDriftTest {
   private static final Duration LEASE = Duration.ofHours(1);
 
-  /** The most that a holder's ceiling is ahead. */
+  /**
+   * The maximum distance between the current time and the clock's stored upper bound.
+   */
   private static final Duration CEILING = Duration.ofSeconds(2);
 
   @ParameterizedTest
   @EnumSource
-  void openings_takeovers_and_restarts_do_not_add_up(JdbcDatabases database) throws Exception {
+  void repeated_takeovers_do_not_accumulate_drift(JdbcDatabases database) throws Exception {
     List<JdbcTransactionLog> logs = new ArrayList<>();
     try (JdbcHome home = database.home()) {
       for (int i = 0; i < 8; i++) {
@@ -37,7 +41,7 @@ final class JdbcLogDriftTest {
 
   @ParameterizedTest
   @EnumSource
-  void after_a_clean_handover_the_time_is_the_databases(JdbcDatabases database) throws Exception {
+  void after_a_clean_handover_the_clock_matches_the_database(JdbcDatabases database) throws Exception {
     try (JdbcHome home = database.home()) {
       Instant last;
       try (JdbcTransactionLog log = home.open()) {
@@ -54,7 +58,7 @@ final class JdbcLogDriftTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-20, 20})
-  void an_offset_is_slewed_away_without_a_step_back(int seconds) throws Exception {
+  void an_offset_is_corrected_gradually_without_going_backwards(int seconds) throws Exception {
     try (JdbcHome home = JdbcDatabases.POSTGRESQL.home().withRealTime();
         JdbcTransactionLog log = home.open()) {
       Epoch epoch = log.acquire("first", LEASE);
@@ -76,7 +80,7 @@ final class JdbcLogDriftTest {
   }
 
   @Test
-  void standbys_add_nothing_to_a_time_that_is_ahead_already() throws Exception {
+  void standbys_do_not_advance_a_clock_that_is_already_ahead() throws Exception {
     try (JdbcHome home = JdbcDatabases.POSTGRESQL.home();
         JdbcTransactionLog holder = home.open()) {
       holder.acquire("first", LEASE);

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a JDBC log makes of a database that fails, on a real PostgreSQL. */
+/**
+ * Tests the JDBC log under injected faults on a real PostgreSQL.
+ */
 final class JdbcLogFaultsTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
 
@@ -44,7 +46,7 @@ final class JdbcLogFaultsTest {
 
   @BeforeEach
   void open() throws Exception {
-    // Time stands still: the first COMMIT a test meets is its append's, not the clock's.
+    // The clock is frozen, so no background clock update can consume an injected COMMIT fault.
     home = new JdbcHome(JdbcHome.postgres());
     log = home.open();
     faults = home.faults(log);
@@ -65,7 +67,7 @@ final class JdbcLogFaultsTest {
 
   @Test
   @Tag("trap-12")
-  void a_commit_whose_answer_is_lost_is_read_back_and_reported_as_written() throws Exception {
+  void a_commit_whose_response_is_lost_is_verified_by_reading_it_back() throws Exception {
     AtomicInteger commits = new AtomicInteger();
     faults.onCommit(
         (connection, commit) -> {
@@ -93,7 +95,7 @@ final class JdbcLogFaultsTest {
   }
 
   @Test
-  void lazy_records_of_an_unanswered_commit_are_neither_lost_nor_doubled() throws Exception {
+  void a_lost_commit_response_neither_loses_nor_duplicates_lazy_records() throws Exception {
     for (boolean written : List.of(true, false)) {
       TxId tx = tx("lazy-" + written);
       log.append(epoch, List.of(begin(tx)));
@@ -109,11 +111,11 @@ final class JdbcLogFaultsTest {
           });
       log.append(epoch, List.of(lazy(step(tx, 1))));
       log.append(epoch, List.of(lazy(step(tx, 2))));
-      // Whether this one is indeterminate depends on who rides with whom; afterwards all is known.
+      // This append may share the failed batch. If its outcome is unknown, a read resolves it.
       TxId other = tx("other-" + written);
       try {
         log.append(epoch, List.of(begin(other)));
-      } catch (IndeterminateException rodeAlong) {
+      } catch (IndeterminateException sharedTheBatch) {
         if (log.head(other).isEmpty()) {
           log.append(epoch, List.of(begin(other)));
         }
@@ -124,7 +126,7 @@ final class JdbcLogFaultsTest {
   }
 
   @Test
-  void a_connection_lost_before_commit_is_tried_again_unseen() throws Exception {
+  void a_connection_lost_before_commit_is_retried_transparently() throws Exception {
     AtomicInteger failures = new AtomicInteger();
     faults.onStatement(
         (connection, sql) -> {
@@ -138,13 +140,13 @@ final class JdbcLogFaultsTest {
   }
 
   @Test
-  void a_database_that_stays_away_is_reported_and_lazy_records_wait_for_its_return()
+  void a_long_outage_is_reported_and_lazy_records_are_written_after_it()
       throws Exception {
-    // Without a pool, which would add its own patience.
-    FaultyDataSource away =
+    // No pool, because it would add its own connection timeout.
+    FaultyDataSource unreliable =
         new FaultyDataSource(PostgresServer.dataSource("away"), () -> Duration.ZERO);
     JdbcLogConfig config =
-        JdbcLogConfig.builder(away)
+        JdbcLogConfig.builder(unreliable)
             .shard(PostgresServer.uniqueName("away-"))
             .ticker(() -> 0)
             .unavailableAfter(Duration.ofMillis(300))
@@ -154,11 +156,11 @@ final class JdbcLogFaultsTest {
       Epoch mine = own.acquire("node-1", LEASE);
       own.append(mine, List.of(begin(tx("t"))));
       own.append(mine, List.of(lazy(step(tx("t"), 1))));
-      away.refuse(true);
+      unreliable.refuse(true);
       assertThatThrownBy(() -> own.append(mine, List.of(begin(tx("away")))))
           .isInstanceOf(LogUnavailableException.class);
       assertThatThrownBy(() -> own.read(tx("t"))).isInstanceOf(LogUnavailableException.class);
-      away.refuse(false);
+      unreliable.refuse(false);
       own.append(mine, List.of(begin(tx("back"))));
       assertThat(own.read(tx("t"))).containsExactly(begin(tx("t")), lazy(step(tx("t"), 1)));
       assertThat(own.head(tx("away"))).isEmpty();
@@ -166,20 +168,20 @@ final class JdbcLogFaultsTest {
   }
 
   @Test
-  void a_lazy_append_behind_one_in_flight_is_judged_with_it() throws Exception {
+  void a_lazy_append_conflicts_with_an_append_in_flight() throws Exception {
     CountDownLatch held = new CountDownLatch(1);
-    CountDownLatch goOn = new CountDownLatch(1);
+    CountDownLatch resume = new CountDownLatch(1);
     faults.onCommit(
         (connection, commit) -> {
           held.countDown();
-          awaitLatch(goOn);
+          awaitLatch(resume);
           commit.run();
         });
     FutureTask<Void> forced = start(step(tx("t"), 1));
     awaitLatch(held);
     FutureTask<Void> same = start(lazy(step(tx("t"), 1)));
     FutureTask<Void> other = start(begin(tx("other")));
-    goOn.countDown();
+    resume.countDown();
     forced.get(30, SECONDS);
     other.get(30, SECONDS);
     assertThatThrownBy(() -> same.get(30, SECONDS))
@@ -190,14 +192,15 @@ final class JdbcLogFaultsTest {
   void an_append_blocked_by_an_uncommitted_begin_fails_alone() throws Exception {
     try (Connection application = home.connection()) {
       application.setAutoCommit(false);
-      // Not log.now(): it begins a raise of the clock, whose COMMIT would meet the fault below.
+      // log.now() would start a background clock update, whose COMMIT could consume the fault
+      // below.
       log.append(application, due(begin(tx("joined")), Instant.EPOCH));
       CountDownLatch held = new CountDownLatch(1);
-      CountDownLatch goOn = new CountDownLatch(1);
+      CountDownLatch resume = new CountDownLatch(1);
       faults.onCommit(
           (connection, commit) -> {
             held.countDown();
-            awaitLatch(goOn);
+            awaitLatch(resume);
             commit.run();
           });
       List<FutureTask<Void>> appends = new ArrayList<>();
@@ -207,7 +210,7 @@ final class JdbcLogFaultsTest {
       for (int i = 0; i < 10; i++) {
         appends.add(start(begin(tx("neighbour-" + i))));
       }
-      goOn.countDown();
+      resume.countDown();
       for (FutureTask<Void> append : appends) {
         if (append == appends.get(1)) {
           assertThatThrownBy(() -> append.get(30, SECONDS))
@@ -250,12 +253,12 @@ final class JdbcLogFaultsTest {
     Epoch mine = narrow.acquire("node-1", LEASE);
     narrow.append(mine, List.of(begin(tx("full"))));
     CountDownLatch held = new CountDownLatch(1);
-    CountDownLatch goOn = new CountDownLatch(1);
+    CountDownLatch resume = new CountDownLatch(1);
     own.faults(narrow)
         .onCommit(
             (connection, commit) -> {
               held.countDown();
-              awaitLatch(goOn);
+              awaitLatch(resume);
               commit.run();
             });
     FutureTask<Void> first = start(narrow, mine, step(tx("full"), 1));
@@ -276,9 +279,9 @@ final class JdbcLogFaultsTest {
     for (Thread thread : threads) {
       await().until(() -> isIn(thread, "awaitUninterruptibly") || isIn(thread, "join"));
     }
-    long inRoom = threads.stream().filter(t -> isIn(t, "awaitUninterruptibly")).count();
-    assertThat(inRoom).as("of four appends of 30 kB two fit into 64 KiB").isEqualTo(2);
-    goOn.countDown();
+    long waitingForSpace = threads.stream().filter(t -> isIn(t, "awaitUninterruptibly")).count();
+    assertThat(waitingForSpace).as("of four appends of 30 kB two fit into 64 KiB").isEqualTo(2);
+    resume.countDown();
     first.get(30, SECONDS);
     for (FutureTask<Void> append : waiting) {
       append.get(30, SECONDS);
@@ -288,19 +291,19 @@ final class JdbcLogFaultsTest {
   }
 
   @Test
-  void lazy_appends_a_dead_writer_leaves_behind_are_named_at_close() throws Exception {
+  void close_reports_the_lazy_appends_that_a_failed_writer_lost() throws Exception {
     JdbcHome own = new JdbcHome(JdbcHome.postgres(), b -> b.lazyFlushAfter(Duration.ofMinutes(1)));
     JdbcTransactionLog dying = own.open();
     Epoch mine = dying.acquire("node-1", LEASE);
     dying.append(mine, List.of(begin(tx("a"))));
     dying.append(mine, List.of(begin(tx("b"))));
     CountDownLatch held = new CountDownLatch(1);
-    CountDownLatch goOn = new CountDownLatch(1);
+    CountDownLatch resume = new CountDownLatch(1);
     own.faults(dying)
         .onCommit(
             (connection, commit) -> {
               held.countDown();
-              awaitLatch(goOn);
+              awaitLatch(resume);
               throw new IllegalStateException("a bug of the driver");
             });
     dying.append(mine, List.of(lazy(step(tx("a"), 1))));
@@ -308,7 +311,7 @@ final class JdbcLogFaultsTest {
     awaitLatch(held);
     dying.append(mine, List.of(lazy(step(tx("a"), 2))));
     dying.append(mine, List.of(lazy(step(tx("a"), 3))));
-    goOn.countDown();
+    resume.countDown();
     assertThatThrownBy(() -> forced.get(30, SECONDS))
         .hasCauseInstanceOf(IndeterminateException.class);
     own.faults(dying).onCommit((connection, commit) -> commit.run());

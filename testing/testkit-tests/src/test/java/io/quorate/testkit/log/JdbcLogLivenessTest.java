@@ -64,7 +64,9 @@ final class JdbcLogLivenessTest {
     home.close();
   }
 
-  /** Runs work that never gets past a COMMIT with locks, and waits until it is there. */
+  /**
+   * Starts work that hangs before it commits a writing transaction, and waits until it hangs.
+   */
   private void freezeDuring(JdbcTransactionLog log, Callable<?> work) throws InterruptedException {
     home.faults(log)
         .onCommit(

@@ -54,7 +54,7 @@ final class JdbcLogPostgresTest {
     try (JdbcHome home = new JdbcHome(JdbcHome.postgres());
         JdbcTransactionLog log = home.open()) {
       Epoch epoch = log.acquire("node-1", LEASE);
-      // The clock's ceiling is raised every two seconds: time stands still here, so it is not.
+      // The clock is frozen, so its periodic update adds no statements to the count.
       TxId tx = tx("statements");
       List<List<LogRecord>> appends =
           List.of(
@@ -74,7 +74,7 @@ final class JdbcLogPostgresTest {
 
   @Test
   @Tag("repeat")
-  void one_commit_carries_all_that_queued_while_the_last_one_ran() throws Exception {
+  void appends_that_queue_during_a_commit_share_the_next_one() throws Exception {
     try (JdbcHome home = new JdbcHome(JdbcHome.postgres());
         JdbcTransactionLog log = home.open()) {
       Epoch epoch = log.acquire("node-1", LEASE);
@@ -175,7 +175,7 @@ final class JdbcLogPostgresTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"off", "local"})
-  void asynchronous_commit_of_a_role_weakens_nothing_the_log_calls_durable(String setting)
+  void the_log_commits_synchronously_regardless_of_the_session_default(String setting)
       throws Exception {
     String prefix = PostgresServer.uniqueName("relaxed_") + "_";
     JdbcHome.Server relaxed = JdbcHome.postgres("-c synchronous_commit=" + setting);
@@ -213,7 +213,7 @@ final class JdbcLogPostgresTest {
   }
 
   @Test
-  void connections_come_back_as_they_were_lent_and_none_is_kept_when_idle() throws Exception {
+  void connections_are_returned_with_their_settings_restored_when_idle() throws Exception {
     JdbcHome.Server strict = JdbcHome.postgres("-c default_transaction_isolation=serializable");
     try (JdbcHome home = new JdbcHome(strict, b -> b.idleConnectionAfter(Duration.ofMillis(1)));
         JdbcTransactionLog log = home.open()) {
@@ -343,10 +343,12 @@ final class JdbcLogPostgresTest {
         .hasMessageContaining("createTables");
   }
 
-  /** Which catalog a racing session finds the name in differs from round to round. */
+  /**
+   * Repeated, because the race fails in different system catalogs with different errors.
+   */
   @Tag("integration")
   @Test
-  void tables_are_created_by_many_at_once() throws Exception {
+  void tables_can_be_created_concurrently() throws Exception {
     int sessions = 6;
     try (ExecutorService executor = Executors.newFixedThreadPool(sessions)) {
       for (int round = 0; round < 40; round++) {
@@ -366,8 +368,7 @@ final class JdbcLogPostgresTest {
   }
 
   /**
-   * Else a standby that starts would hold up all writers behind a transaction that has not
-   * committed yet.
+   * Otherwise a starting standby would queue for a table lock and block all writers.
    */
   @Test
   void creating_tables_that_exist_waits_for_no_open_transaction() throws Exception {

@@ -235,7 +235,7 @@ final class JdbcLogRaceTest {
   }
 
   @Test
-  void an_equal_record_of_another_member_is_not_taken_for_an_unanswered_append() throws Exception {
+  void another_members_identical_record_is_not_mistaken_for_an_append_in_doubt() throws Exception {
     Epoch unanswered = join(first).epoch();
     second.append(join(second).epoch(), List.of(begin(ID)));
     Semaphore once = new Semaphore(1);

@@ -26,7 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Which tables the log uses, and which rights it needs. */
+/**
+ * Tests which schema the log uses, and which privileges it needs.
+ */
 final class JdbcLogSchemaTest {
   private static final TxId ID = tx("order/1");
 

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What ended long ago is forgotten without anybody asking. */
+/**
+ * Tests the background deletion of finished transactions after their retention time.
+ */
 final class JdbcPurgeTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
   private static final Duration RETENTION = Duration.ofHours(1);
@@ -35,7 +37,7 @@ final class JdbcPurgeTest {
 
   @ParameterizedTest
   @EnumSource
-  void the_holder_forgets_what_ended_before_the_retention_and_nothing_else(JdbcDatabases database)
+  void the_lease_holder_purges_only_expired_finished_transactions(JdbcDatabases database)
       throws Exception {
     try (JdbcHome home = purging(database);
         JdbcTransactionLog log = home.open()) {
@@ -46,7 +48,8 @@ final class JdbcPurgeTest {
       log.append(epoch, List.of(begin(tx("open"))));
       LogRecord park = record(tx("parked"), 1, LogRecord.Kind.PARK);
       log.append(epoch, List.of(begin(tx("parked")), park));
-      // Two steps in time: what ends in between is kept.
+      // Time advances in two steps, so that a transaction that finishes in between has not
+      // expired.
       home.advance(RETENTION.minusMinutes(1));
       log.append(epoch, List.of(begin(tx("young")), end(tx("young"), 1)));
       home.advance(Duration.ofMinutes(2));
@@ -62,33 +65,33 @@ final class JdbcPurgeTest {
   @ParameterizedTest
   @EnumSource
   @Tag("repeat")
-  void a_backlog_is_worked_off_in_small_bites_beside_appends(JdbcDatabases database)
+  void a_backlog_is_purged_in_small_batches(JdbcDatabases database)
       throws Exception {
     try (JdbcHome home = purging(database);
         JdbcTransactionLog log = home.open()) {
       insertEnded(home, 1_200);
       AtomicLong largest = new AtomicLong();
-      AtomicLong bites = new AtomicLong();
+      AtomicLong batches = new AtomicLong();
       home.faults(log)
           .onCommit(
               (connection, commit) -> {
                 long gone = rows(home, "head") - rows(connection, home, "head");
                 largest.accumulateAndGet(gone, Math::max);
-                bites.addAndGet(gone > 0 ? 1 : 0);
+                batches.addAndGet(gone > 0 ? 1 : 0);
                 commit.run();
               });
       Epoch epoch = log.acquire("node-1", LEASE);
       await().pollInterval(PROBE_INTERVAL).until(() -> rows(home, "head") == 0);
       assertThat(rows(home, "log")).isZero();
       assertThat(largest).hasValue(500);
-      assertThat(bites).hasValue(3);
+      assertThat(batches).hasValue(3);
       log.append(epoch, List.of(begin(tx("after"))));
     }
   }
 
   @ParameterizedTest
   @EnumSource
-  void a_log_that_was_told_not_to_does_not_purge_by_itself(JdbcDatabases database)
+  void a_zero_interval_disables_background_purging(JdbcDatabases database)
       throws Exception {
     try (JdbcHome home = database.home(b -> b.retention(RETENTION).purgeEvery(Duration.ZERO));
         JdbcTransactionLog log = home.open()) {
@@ -102,7 +105,7 @@ final class JdbcPurgeTest {
   }
 
   @Test
-  void a_transaction_begun_again_is_not_deleted_by_a_purge_that_meant_the_old_one()
+  void a_slow_purge_does_not_delete_a_transaction_that_reuses_the_id()
       throws Exception {
     try (JdbcHome home =
             JdbcDatabases.POSTGRESQL.home(b -> b.retention(RETENTION).purgeEvery(Duration.ZERO));

@@ -13,7 +13,9 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tables of another release. */
+/**
+ * Tests the check of the schema version.
+ */
 final class JdbcTableVersionTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
 
@@ -25,7 +27,7 @@ final class JdbcTableVersionTest {
     try (JdbcHome home = database.home(b -> b.tablePrefix(prefix))) {
       home.open().close();
       run(home, "update " + prefix + "format set version = 2");
-      // What a newer release does without.
+      // Simulates a newer schema that no longer has this table.
       run(home, "drop table " + prefix + "lock");
       run(home, "delete from " + prefix + "epoch");
       assertThatThrownBy(home::open)
@@ -46,7 +48,7 @@ final class JdbcTableVersionTest {
 
   @ParameterizedTest
   @EnumSource
-  void a_log_that_is_open_does_not_take_over_tables_that_were_made_newer(JdbcDatabases database)
+  void an_open_log_cannot_acquire_an_epoch_after_a_schema_upgrade(JdbcDatabases database)
       throws Exception {
     String prefix = PostgresServer.uniqueName("lifted_") + "_";
     try (JdbcHome home = database.home(b -> b.tablePrefix(prefix));

@@ -1,6 +1,8 @@
 package io.quorate.testkit.log;
 
-/** Joined begins and purging on H2. */
+/**
+ * Tests on H2 for starting within an application's transaction, and for purging.
+ */
 final class JoinedBeginH2Test extends JoinedBeginScenarios {
   @Override
   JdbcHome newHome() {

@@ -2,7 +2,9 @@ package io.quorate.testkit.log;
 
 import org.junit.jupiter.api.Tag;
 
-/** Joined begins and purging on PostgreSQL. */
+/**
+ * Tests on PostgreSQL for starting within an application's transaction, and for purging.
+ */
 @Tag("repeat")
 final class JoinedBeginPostgresTest extends JoinedBeginScenarios {
   @Override

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Beginning within the application's transaction, and forgetting what ended long ago. */
+/**
+ * Tests purging, and joined begins: BEGIN records that are written in the caller's own database transaction.
+ */
 abstract class JoinedBeginScenarios {
   private static final Duration LEASE = Duration.ofMinutes(10);
 
@@ -51,7 +53,7 @@ abstract class JoinedBeginScenarios {
   }
 
   @Test
-  void a_joined_begin_is_there_if_and_when_the_application_commits() throws Exception {
+  void a_joined_begin_is_visible_only_after_the_application_commits() throws Exception {
     TxId tx = tx("joined");
     LogRecord begin = lazy(due(begin(tx), log.now().plusSeconds(300)));
     try (Connection application = home.connection()) {
@@ -73,7 +75,7 @@ abstract class JoinedBeginScenarios {
   }
 
   @Test
-  void a_begin_that_decides_is_refused_under_an_older_epoch() throws Exception {
+  void a_joined_begin_with_a_stale_epoch_is_fenced() throws Exception {
     TxId tx = tx("decides");
     LogRecord begin = due(begin(tx), log.now());
     Epoch older = epoch;
@@ -91,7 +93,7 @@ abstract class JoinedBeginScenarios {
   }
 
   @Test
-  void time_goes_on_while_a_begin_that_decides_is_written() throws Exception {
+  void a_joined_begin_with_an_epoch_is_stamped_with_the_current_time() throws Exception {
     Instant later = log.now().plus(Duration.ofHours(1));
     home.advance(Duration.ofHours(1));
     TxId tx = tx("later");
@@ -104,7 +106,7 @@ abstract class JoinedBeginScenarios {
   }
 
   @Test
-  void an_id_in_use_is_refused_and_the_applications_transaction_goes_on() throws Exception {
+  void a_duplicate_id_is_rejected_without_aborting_the_applications_transaction() throws Exception {
     TxId tx = tx("used");
     log.append(epoch, List.of(begin(tx), end(tx, 1)));
     try (Connection application = home.connection();
@@ -127,7 +129,7 @@ abstract class JoinedBeginScenarios {
   }
 
   @Test
-  void only_a_begin_with_a_due_and_without_locks_can_be_joined() throws Exception {
+  void only_a_begin_with_a_due_time_and_no_locks_can_be_joined() throws Exception {
     try (Connection application = home.connection()) {
       LogRecord fine = due(begin(tx("t")), log.now());
       assertThatIllegalArgumentException()
@@ -148,7 +150,7 @@ abstract class JoinedBeginScenarios {
   }
 
   @Test
-  void what_ended_long_ago_is_forgotten_in_batches_and_nothing_else() throws Exception {
+  void purge_deletes_only_expired_finished_transactions_in_batches() throws Exception {
     for (int i = 0; i < 5; i++) {
       log.append(epoch, List.of(begin(tx("ended-" + i)), end(tx("ended-" + i), 1)));
     }

@@ -14,7 +14,9 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** The rules for equal replicas, one statement at a time on PostgreSQL. */
+/**
+ * The contract of a log that several replicas share, on PostgreSQL.
+ */
 final class MembershipTest extends SharedLogContract<JdbcTransactionLog> {
   private final String shard = PostgresServer.uniqueName("group_");
   private final DataSource source = PostgresServer.dataSource("members");

@@ -32,8 +32,7 @@ public final class PostgresServer {
   }
 
   /**
-   * Ends all connections of an application and waits until the server has forgotten them. It keeps
-   * its own connection: opening one costs the server more than all the rest.
+   * Terminates all sessions of an application and waits until they are gone. The administrative connection is reused, because opening one is the most expensive step.
    */
   public static void terminate(String applicationName) throws SQLException {
     TERMINATING.lock();
@@ -47,7 +46,9 @@ public final class PostgresServer {
     }
   }
 
-  /** The same on the server of {@code administrator}. */
+  /**
+   * Like {@link #terminate(String)}, on the server of {@code administrator}.
+   */
   public static void terminate(DataSource administrator, String applicationName)
       throws SQLException {
     try (Connection connection = administrator.getConnection()) {

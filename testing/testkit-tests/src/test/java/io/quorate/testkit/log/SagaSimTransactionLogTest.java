@@ -1,6 +1,8 @@
 package io.quorate.testkit.log;
 
-/** The saga simulator's log keeps the contract of every log. */
+/**
+ * The transaction log contract on the saga simulator's log.
+ */
 final class SagaSimTransactionLogTest extends TransactionLogContract {
   @Override
   protected LogHome newHome() {

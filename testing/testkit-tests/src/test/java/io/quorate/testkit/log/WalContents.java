@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * The records of a write-ahead log in a directory, read, and written elsewhere with one changed.
+ * Reads and rewrites the records of a write-ahead log, to corrupt one while keeping its checksum valid.
  */
 final class WalContents {
   private WalContents() {}
@@ -22,7 +22,9 @@ final class WalContents {
     return records;
   }
 
-  /** A log of the same records but for one, which is left out where the change is empty. */
+  /**
+   * Writes the records with one of them modified, or omitted if the modified payload is empty.
+   */
   static void write(
       Path directory,
       WalConfig config,

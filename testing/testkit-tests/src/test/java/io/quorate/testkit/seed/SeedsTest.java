@@ -16,7 +16,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class SeedsTest {
 
   @Test
-  void a_property_is_checked_once_for_each_seed_with_numbers_of_its_own() {
+  void a_property_runs_once_per_seed_with_reproducible_numbers() {
     List<Long> drawn = new ArrayList<>();
     Seeds.check(100, random -> drawn.add(random.nextLong()));
     assertThat(drawn).hasSize(100).doesNotHaveDuplicates();
@@ -44,7 +44,7 @@ final class SeedsTest {
   }
 
   @Test
-  void more_seeds_can_be_asked_for_from_outside() {
+  void a_system_property_overrides_the_number_of_seeds() {
     System.setProperty(Seeds.SEEDS_PROPERTY, "25");
     try {
       List<Long> drawn = new ArrayList<>();
@@ -56,7 +56,7 @@ final class SeedsTest {
   }
 
   @Test
-  void a_failing_list_of_events_is_cut_down_to_those_that_are_needed() {
+  void a_failing_list_of_events_is_shrunk() {
     AssertionError failure =
         failureOf(
             () ->
@@ -72,7 +72,7 @@ final class SeedsTest {
   }
 
   @Test
-  void events_a_property_holds_for_are_left_alone() {
+  void a_passing_list_of_events_is_not_shrunk() {
     List<Integer> sizes = new ArrayList<>();
     Seeds.checkEvents(5, random -> numbers(10), events -> sizes.add(events.size()));
     assertThat(sizes).containsExactly(10, 10, 10, 10, 10);
@@ -104,7 +104,7 @@ final class SeedsTest {
   }
 
   @Test
-  void bounds_are_kept_and_every_value_comes() {
+  void random_numbers_are_uniform_within_their_bounds() {
     SeededRandom random = new SeededRandom(5);
     int[] seen = new int[7];
     for (int i = 0; i < 7_000; i++) {
@@ -119,7 +119,7 @@ final class SeedsTest {
   }
 
   @Test
-  void a_shuffle_keeps_the_values_and_a_split_goes_its_own_way() {
+  void a_shuffle_is_a_permutation_and_a_split_is_independent() {
     SeededRandom random = new SeededRandom(5);
     List<Integer> shuffled = random.shuffled(numbers(50));
     assertThat(shuffled).containsExactlyInAnyOrderElementsOf(numbers(50)).isNotEqualTo(numbers(50));

@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The simulated log keeps every promise of the real ones. */
+/**
+ * The transaction log contract on the simulated log.
+ */
 final class SimTransactionLogContractTest extends TransactionLogContract {
 
   @Override
@@ -16,7 +18,9 @@ final class SimTransactionLogContractTest extends TransactionLogContract {
     return new SimHome();
   }
 
-  /** One storage; a crash keeps as many volatile appends as the random says. */
+  /**
+   * Shared storage in which a crash keeps a random number of volatile appends.
+   */
   private static final class SimHome implements LogHome {
     private final AtomicReference<Instant> clock =
         new AtomicReference<>(Instant.parse("2026-01-01T00:00:00Z"));
@@ -39,7 +43,9 @@ final class SimTransactionLogContractTest extends TransactionLogContract {
       clock.updateAndGet(now -> now.plus(by));
     }
 
-    /** Simulated time has no wall clock apart from it. */
+    /**
+     * The simulation has no separate wall clock.
+     */
     @Override
     public void jumpWallClock(Duration by) {}
 

@@ -22,7 +22,9 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the simulated log does beyond the contract: it loses and fails exactly as it is told. */
+/**
+ * Tests the fault injection of the simulated log.
+ */
 final class SimTransactionLogTest {
   private static final Duration LEASE = Duration.ofSeconds(10);
 
@@ -31,7 +33,7 @@ final class SimTransactionLogTest {
   private final TxId tx = tx("order");
 
   @Test
-  void a_crash_keeps_as_many_volatile_appends_as_it_is_told() throws Exception {
+  void a_crash_keeps_the_requested_number_of_volatile_appends() throws Exception {
     for (int kept = 0; kept <= 3; kept++) {
       SimTransactionLog writer = SimTransactionLog.on(world.clock());
       Epoch epoch = writer.acquire("node-1", LEASE);
@@ -46,7 +48,7 @@ final class SimTransactionLogTest {
   }
 
   @Test
-  void a_forced_append_leaves_nothing_volatile_not_even_of_other_transactions() throws Exception {
+  void a_forced_append_flushes_the_appends_of_all_transactions() throws Exception {
     Epoch epoch = log.acquire("node-1", LEASE);
     log.append(epoch, List.of(lazy(begin(tx("other")))));
     assertThat(log.volatileAppends()).isOne();
@@ -57,7 +59,7 @@ final class SimTransactionLogTest {
   }
 
   @Test
-  void locks_taken_or_freed_by_a_lost_record_are_as_before() throws Exception {
+  void a_crash_reverts_the_lock_changes_of_lost_records() throws Exception {
     Epoch epoch = log.acquire("node-1", LEASE);
     log.append(epoch, List.of(locking(begin(tx), "a")));
     log.append(epoch, List.of(lazy(locking(begin(tx("other")), "b"))));
@@ -68,7 +70,7 @@ final class SimTransactionLogTest {
   }
 
   @Test
-  void what_a_paused_process_had_not_written_is_lost_when_another_takes_over() throws Exception {
+  void a_takeover_discards_the_volatile_appends_of_a_paused_process() throws Exception {
     Epoch old = log.acquire("node-1", LEASE);
     log.append(old, List.of(begin(tx)));
     log.append(old, List.of(lazy(step(tx, 1))));
@@ -99,7 +101,7 @@ final class SimTransactionLogTest {
   }
 
   @Test
-  void an_injected_fault_hits_one_append_and_says_the_truth() throws Exception {
+  void an_injected_fault_affects_exactly_one_append() throws Exception {
     Epoch epoch = log.acquire("node-1", LEASE);
     List<LogRecord> first = List.of(begin(tx));
     log.failNext(AppendFault.UNAVAILABLE);
@@ -115,7 +117,7 @@ final class SimTransactionLogTest {
   }
 
   @Test
-  void a_full_log_refuses_new_transactions_and_lets_open_ones_go_on() throws Exception {
+  void a_full_log_rejects_only_new_transactions() throws Exception {
     Epoch epoch = log.acquire("node-1", LEASE);
     log.append(epoch, List.of(begin(tx)));
     log.full(true);
@@ -128,7 +130,7 @@ final class SimTransactionLogTest {
   }
 
   @Test
-  void more_than_is_volatile_cannot_be_kept() {
+  void an_out_of_range_number_of_appends_is_rejected() {
     assertThatIllegalArgumentException().isThrownBy(() -> log.crash(1));
     assertThatIllegalArgumentException().isThrownBy(() -> log.persist(-1));
   }

@@ -16,16 +16,16 @@ final class SimWorldTest {
   private final SimWorld world = new SimWorld(7);
   private final List<String> ran = new ArrayList<>();
 
-  private Runnable says(String word) {
+  private Runnable recording(String word) {
     return () -> ran.add(word + "@" + world.nanos());
   }
 
   @Test
   void events_run_by_time_and_then_in_the_order_they_were_scheduled() {
-    world.after(Duration.ofNanos(20), says("late"));
-    world.after(Duration.ofNanos(10), says("first"));
-    world.after(Duration.ofNanos(10), says("second"));
-    world.after(Duration.ofNanos(-5), says("past"));
+    world.after(Duration.ofNanos(20), recording("late"));
+    world.after(Duration.ofNanos(10), recording("first"));
+    world.after(Duration.ofNanos(10), recording("second"));
+    world.after(Duration.ofNanos(-5), recording("past"));
     world.runUntilIdle(10);
     assertThat(ran).containsExactly("past@0", "first@10", "second@10", "late@20");
     assertThat(world.step()).isFalse();
@@ -33,7 +33,7 @@ final class SimWorldTest {
 
   @Test
   void a_cancelled_event_does_not_run_and_does_not_move_time() {
-    SimEvent event = world.after(Duration.ofSeconds(5), says("never"));
+    SimEvent event = world.after(Duration.ofSeconds(5), recording("never"));
     event.cancel();
     assertThat(world.nextAt()).isNull();
     assertThat(world.step()).isFalse();
@@ -41,11 +41,11 @@ final class SimWorldTest {
   }
 
   @Test
-  void time_passes_as_asked_and_runs_what_falls_into_it() {
+  void advancing_time_runs_the_events_that_become_due() {
     world.after(
         Duration.ofSeconds(1),
-        () -> world.after(Duration.ofSeconds(1), says("scheduled by an event")));
-    world.after(Duration.ofSeconds(4), says("later"));
+        () -> world.after(Duration.ofSeconds(1), recording("scheduled by an event")));
+    world.after(Duration.ofSeconds(4), recording("later"));
     world.advance(Duration.ofSeconds(3));
     assertThat(ran).containsExactly("scheduled by an event@2000000000");
     assertThat(world.now()).isEqualTo(SimWorld.ORIGIN.plusSeconds(3));
@@ -55,16 +55,16 @@ final class SimWorldTest {
   }
 
   @Test
-  void a_time_too_far_away_is_never_and_not_an_overflow() {
-    world.after(Duration.ofNanos(1), says("soon"));
-    world.after(Duration.ofSeconds(Long.MAX_VALUE), says("never"));
-    world.at(Instant.MIN.plusSeconds(1_000_000_000L * 31_536_000L), says("now"));
+  void extreme_delays_do_not_overflow() {
+    world.after(Duration.ofNanos(1), recording("soon"));
+    world.after(Duration.ofSeconds(Long.MAX_VALUE), recording("never"));
+    world.at(Instant.MIN.plusSeconds(1_000_000_000L * 31_536_000L), recording("now"));
     world.advance(Duration.ofDays(300));
     assertThat(ran).containsExactly("now@0", "soon@1");
   }
 
   @Test
-  void a_world_without_end_is_reported() {
+  void a_simulation_that_never_becomes_idle_is_reported() {
     Runnable[] again = new Runnable[1];
     again[0] = () -> world.after(Duration.ofNanos(1), again[0]);
     again[0].run();
@@ -76,15 +76,15 @@ final class SimWorldTest {
   @Test
   void timers_run_as_events_until_they_are_closed() {
     Timers timers = world.timers();
-    timers.after(Duration.ofMillis(1), says("timer"));
-    timers.after(Duration.ofMillis(2), says("cancelled")).cancel();
-    timers.after(Duration.ofMillis(4), says("closed"));
+    timers.after(Duration.ofMillis(1), recording("timer"));
+    timers.after(Duration.ofMillis(2), recording("cancelled")).cancel();
+    timers.after(Duration.ofMillis(4), recording("closed"));
     world.advance(Duration.ofMillis(3));
     timers.close();
     world.advance(Duration.ofMillis(3));
     assertThat(ran).containsExactly("timer@1000000");
     assertThatIllegalStateException()
-        .isThrownBy(() -> timers.after(Duration.ZERO, says("after close")));
+        .isThrownBy(() -> timers.after(Duration.ZERO, recording("after close")));
   }
 
   @Test

@@ -22,11 +22,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The disk gives back something else than it was given. */
+/**
+ * Tests that the log detects silent data corruption.
+ */
 class BitRotTest {
   private static final int BLOCK = 4096;
 
-  /** A log of two segments whose last batch was acknowledged; sealed only if it fell idle after. */
+  /**
+   * Writes a log of two segments whose last batch is acknowledged, and optionally followed by a seal.
+   */
   private static WalWorld written(boolean sealed) {
     WalWorld world = WalWorld.opened();
     world.appendDurably(200);
@@ -36,7 +40,7 @@ class BitRotTest {
     world.appendDurably(2900);
     world.appendDurably(2900); // Does not fit the first segment.
     assertThat(segments(world.disk)).hasSize(2);
-    world.append(1150, false); // Whole sectors of zeros, by right.
+    world.append(1150, false); // This payload legitimately contains whole sectors of zeros.
     world.append(0, false);
     world.appendAll(true, 30, 0, 50);
     world.await(world.append(90, true));
@@ -55,7 +59,9 @@ class BitRotTest {
     }
   }
 
-  /** Flips one bit after the other, and hands each result's verdict on. */
+  /**
+   * Flips at least one bit of every byte, one at a time, and counts the recovery verdicts.
+   */
   private static Map<Verdict, Integer> flipEverything(WalWorld world, long acknowledged) {
     Map<Verdict, Integer> verdicts = new EnumMap<>(Verdict.class);
     for (String segment : segments(world.disk)) {
@@ -64,9 +70,9 @@ class BitRotTest {
       for (int at = 0; at < contents.length; at++) {
         boolean all = contents[at] != 0 && !isInsidePayload(world, segment, at);
         for (int bit = all ? 0 : at % 8; bit < 8; bit += all ? 1 : 8) {
-          SimDisk rotten = world.disk.copy();
-          rotten.flip(segment, at, bit);
-          Recovery recovery = WalWorld.checkReported(rotten, world, acknowledged);
+          SimDisk corrupt = world.disk.copy();
+          corrupt.flip(segment, at, bit);
+          Recovery recovery = WalWorld.checkReported(corrupt, world, acknowledged);
           verdicts.merge(recovery.verdict(), 1, Integer::sum);
           flips++;
         }
@@ -87,11 +93,11 @@ class BitRotTest {
   @Tag("long")
   @Test
   @Tag("trap-10")
-  void a_flipped_bit_in_a_sealed_log_is_rotten_or_harmless_and_nothing_false_is_delivered() {
+  void a_flipped_bit_in_a_sealed_log_is_reported_or_harmless() {
     WalWorld world = written(true);
     Map<Verdict, Integer> verdicts = flipEverything(world, world.acknowledged);
-    // Suspect: a bit that came up in the zeros right behind the end, where a record could have
-    // been.
+    // A flipped bit in the zeros just after the end is suspect, because it could be a damaged
+    // record.
     assertThat(verdicts.keySet())
         .containsExactlyInAnyOrder(Verdict.CLEAN, Verdict.TORN, Verdict.SUSPECT, Verdict.ROTTEN);
     assertThat(verdicts.get(Verdict.ROTTEN)).isGreaterThan(3000);
@@ -99,14 +105,14 @@ class BitRotTest {
 
   @Tag("long")
   @Test
-  void a_flipped_bit_in_an_acknowledged_batch_that_nothing_testifies_for_is_suspect() {
+  void a_flipped_bit_in_the_last_batch_of_an_unsealed_log_is_suspect() {
     WalWorld world = written(false);
     Map<Verdict, Integer> verdicts = flipEverything(world, world.acknowledged);
     assertThat(verdicts.get(Verdict.SUSPECT)).isGreaterThan(1000);
   }
 
   @Test
-  void an_owner_that_refuses_is_told_what_is_lost_and_nothing_is_changed() {
+  void the_refuse_policy_reports_the_lost_range_and_changes_nothing() {
     WalWorld world = written(true);
     WalRecord victim = world.appended.get(1);
     String segment = segments(world.disk).getFirst();
@@ -135,7 +141,7 @@ class BitRotTest {
   }
 
   @Test
-  void one_rotten_record_of_a_joint_append_takes_the_others_with_it() {
+  void one_corrupt_record_invalidates_its_whole_atomic_append() {
     WalWorld world = written(true);
     WalRecord middle = world.appended.get(world.appended.size() - 3);
     WalRecord last = world.appended.get(world.appended.size() - 2);
@@ -152,13 +158,13 @@ class BitRotTest {
   }
 
   @Test
-  void rot_that_comes_while_the_log_is_open_stops_a_replay_with_its_range() {
+  void corruption_after_opening_fails_a_replay_with_the_lost_range() {
     WalWorld world = written(true);
     world.open();
     WalRecord victim = world.appended.get(2);
     world.disk.flip(segments(world.disk).getFirst(), BLOCK + victim.start() + 20, 1);
-    WalCorruptException rot = catchThrowableOfType(WalCorruptException.class, world::replayed);
-    assertThat(rot.lost())
+    WalCorruptException corruption = catchThrowableOfType(WalCorruptException.class, world::replayed);
+    assertThat(corruption.lost())
         .singleElement()
         .satisfies(
             range -> {
@@ -166,12 +172,12 @@ class BitRotTest {
               assertThat(range.end()).isEqualTo(victim.end());
             });
     long[] count = {0};
-    world.log().replay(rot.lost().getFirst().end(), each -> ++count[0] > 0);
+    world.log().replay(corruption.lost().getFirst().end(), each -> ++count[0] > 0);
     assertThat(count[0]).isEqualTo(world.appended.size() - 3);
   }
 
   @Test
-  void a_force_that_lied_is_found_out_by_the_next_batch() {
+  void the_next_batch_can_expose_an_fsync_that_the_disk_ignored() {
     WalWorld world = WalWorld.opened();
     world.appendDurably(600);
     int forces =
@@ -188,7 +194,7 @@ class BitRotTest {
           return write ? new Fault.PowerLoss(op.bytes()) : Fault.NONE;
         });
     assertThat(WalWorld.survives(() -> world.await(world.appended.getLast().end()))).isFalse();
-    int[] rotten = {0};
+    int[] corrupt = {0};
     Choices.exhaustively(
         1 << 14,
         choices -> {
@@ -196,14 +202,14 @@ class BitRotTest {
           WriteAheadLog log =
               WriteAheadLog.open(
                   left, world.config.onRot(WalConfig.OnRot.REPORT), WalRuntime.inline(() -> 0, 1));
-          rotten[0] += log.recovery().verdict() == Verdict.ROTTEN ? 1 : 0;
+          corrupt[0] += log.recovery().verdict() == Verdict.ROTTEN ? 1 : 0;
           log.close();
         });
-    assertThat(rotten[0]).isPositive();
+    assertThat(corrupt[0]).isPositive();
   }
 
   @Test
-  void a_segment_that_is_missing_or_has_no_header_is_a_rotten_range() throws Exception {
+  void a_missing_segment_or_segment_header_is_corruption() throws Exception {
     WalWorld world = WalWorld.opened();
     for (int i = 0; i < 15; i++) {
       world.appendDurably(2900);

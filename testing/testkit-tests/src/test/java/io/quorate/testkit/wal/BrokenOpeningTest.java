@@ -15,12 +15,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whatever ends an opening gives the directory up again, and says what it was. */
+/**
+ * Tests that any failure while opening a log is propagated and unlocks the directory.
+ */
 @Timeout(300)
 class BrokenOpeningTest {
 
-  /** A log with a torn end and half a spare: opening it has to repair both. */
-  private static WalWorld left() {
+  /**
+   * Returns a log with a torn tail, which opening has to repair.
+   */
+  private static WalWorld crashed() {
     WalWorld world = WalWorld.opened();
     world.appendDurably(200);
     world.append(1400, true);
@@ -50,14 +54,14 @@ class BrokenOpeningTest {
   }
 
   @Test
-  void an_error_at_any_operation_of_an_opening_gives_the_directory_up() {
-    WalWorld left = left();
-    int operations = operationsOfOpening(left);
+  void an_error_at_any_operation_while_opening_unlocks_the_directory() {
+    WalWorld crashed = crashed();
+    int operations = operationsOfOpening(crashed);
     assertThat(operations).isBetween(5, 100);
     int thrown = 0;
     for (boolean threads : new boolean[] {false, true}) {
       for (int at = 0; at < operations; at++) {
-        WalWorld world = left.fork(left.disk.copy());
+        WalWorld world = crashed.fork(crashed.disk.copy());
         world.disk.plan(outOfMemoryAt(at));
         WalRuntime runtime = threads ? WalRuntime.threads() : WalRuntime.inline(() -> 0, at);
         try {
@@ -68,14 +72,14 @@ class BrokenOpeningTest {
         }
         world.disk.plan(FaultPlan.none());
         world.reopenAndCheck();
-        world.checkGoesOn();
+        world.checkStillWorks();
       }
     }
     assertThat(thrown).as("all but those of the spare, which is prepared behind it").isPositive();
   }
 
   @Test
-  void an_error_behind_the_last_operation_gives_the_directory_up_too() {
+  void an_error_after_recovery_unlocks_the_directory() {
     for (boolean inline : new boolean[] {true, false}) {
       SimDisk disk = new SimDisk();
       WalRuntime broken =
@@ -97,10 +101,10 @@ class BrokenOpeningTest {
   }
 
   @Test
-  void what_a_judge_throws_is_thrown_and_nothing_has_been_changed() {
-    WalWorld left = left();
+  void a_validators_exception_is_propagated_and_the_log_is_unchanged() {
+    WalWorld crashed = crashed();
     for (boolean threads : new boolean[] {false, true}) {
-      WalWorld world = left.fork(left.disk.copy());
+      WalWorld world = crashed.fork(crashed.disk.copy());
       int changes = world.disk.changes();
       IllegalStateException refusal = new IllegalStateException("not mine");
       List<Long> seen = new ArrayList<>();
@@ -121,12 +125,12 @@ class BrokenOpeningTest {
       assertThat(seen).containsExactly(1L);
       assertThat(world.disk.changes()).isEqualTo(changes);
       world.reopenAndCheck();
-      world.checkGoesOn();
+      world.checkStillWorks();
     }
   }
 
   @Test
-  void a_judge_sees_exactly_what_is_replayed_afterwards() {
+  void a_validator_sees_the_same_records_as_a_later_replay() {
     WalWorld world = WalWorld.opened();
     for (int i = 0; i < 20; i++) {
       world.append(i * 100, i % 2 == 0);

@@ -14,14 +14,14 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * One life of a log: created, filled over several segments, sealed, truncated, closed, opened
- * again. At every single operation on the disk something goes wrong; the log that comes after must
- * hold what was acknowledged, and work.
+ * Injects a fault at every disk operation of a workload that creates, fills, seals, truncates, closes and reopens a log. The recovered log must contain every acknowledged record and accept new ones.
  */
 class CrashPointTest {
 
-  /** The life, step by step; true if it came to its end. */
-  private static boolean live(WalWorld world) {
+  /**
+   * Runs the workload, and returns whether it completed without a failure.
+   */
+  private static boolean runWorkload(WalWorld world) {
     List<Runnable> steps = new ArrayList<>();
     steps.add(world::open);
     steps.add(() -> world.appendDurably(150));
@@ -45,13 +45,13 @@ class CrashPointTest {
     return steps.stream().allMatch(WalWorld::survives);
   }
 
-  private static WalWorld unborn() {
+  private static WalWorld newWorld() {
     return new WalWorld(new SimDisk(), WalWorld.SMALL);
   }
 
-  private static int changesOfALife() {
-    WalWorld world = unborn();
-    assertThat(live(world)).isTrue();
+  private static int countDiskOperations() {
+    WalWorld world = newWorld();
+    assertThat(runWorkload(world)).isTrue();
     Set<Operation.Kind> kinds =
         world.disk.operations().stream().map(Operation::kind).collect(Collectors.toSet());
     assertThat(kinds).containsExactlyInAnyOrder(Operation.Kind.values());
@@ -59,14 +59,14 @@ class CrashPointTest {
   }
 
   @Test
-  void the_power_goes_at_every_operation() {
-    int changes = changesOfALife();
+  void a_power_loss_at_every_operation_loses_nothing_acknowledged() {
+    int changes = countDiskOperations();
     assertThat(changes).isBetween(60, 2000);
     System.out.println("power and errors at each of " + changes + " operations");
     for (int crash = 0; crash < changes; crash++) {
-      WalWorld world = unborn();
+      WalWorld world = newWorld();
       world.disk.plan(FaultPlan.at(crash, new Fault.PowerLoss(crash * 37 % 1500)));
-      assertThat(live(world)).as("crash at %d", crash).isFalse();
+      assertThat(runWorkload(world)).as("crash at %d", crash).isFalse();
       List<Choices> all = new ArrayList<>(List.of(Choices.oldest(), Choices.newest()));
       for (long seed = 0; seed < 10; seed++) {
         all.add(Choices.seeded(crash * 1000L + seed));
@@ -74,26 +74,26 @@ class CrashPointTest {
       for (Choices choices : all) {
         WalWorld after = world.fork(world.disk.copy().afterPowerLoss(choices));
         after.reopenAndCheck();
-        after.checkGoesOn();
+        after.checkStillWorks();
       }
       WalWorld killed = world.fork(world.disk.copy().afterProcessDeath());
       killed.reopenAndCheck();
       WalWorld idle = killed.fork(killed.disk.copy().afterPowerLoss(Choices.oldest()));
-      idle.reopenAndCheck(); // What was delivered after a kill stays.
+      idle.reopenAndCheck(); // Records replayed after a kill must survive a power loss.
       killed.appendDurably(60);
       killed.disk = killed.disk.afterPowerLoss(Choices.oldest());
-      killed.reopenAndCheck(); // So does what was acknowledged after it, names and all.
-      killed.checkGoesOn();
+      killed.reopenAndCheck(); // So must later appends and their directory entries.
+      killed.checkStillWorks();
     }
   }
 
   @Test
   void an_error_at_every_operation_loses_nothing_acknowledged() {
-    int changes = changesOfALife();
+    int changes = countDiskOperations();
     for (int error = 0; error < changes; error++) {
-      WalWorld world = unborn();
+      WalWorld world = newWorld();
       world.disk.plan(FaultPlan.at(error, new Fault.Fail(error * 53 % 1500)));
-      live(world); // An error in preparing a segment ahead is survived.
+      runWorkload(world); // May complete, because a preallocation error is not fatal.
       List<SimDisk> left =
           List.of(
               world.disk.copy().afterProcessDeath(),
@@ -105,7 +105,7 @@ class CrashPointTest {
         after.reopenAndCheck();
         after.disk = after.disk.afterPowerLoss(Choices.oldest());
         after.reopenAndCheck();
-        after.checkGoesOn();
+        after.checkStillWorks();
       }
     }
   }
@@ -115,13 +115,13 @@ class CrashPointTest {
     int segment = WalWorld.SMALL.segmentBytes();
     int full = 0;
     for (int capacity = 0; capacity < 6 * segment; capacity += 1021) {
-      WalWorld world = unborn();
+      WalWorld world = newWorld();
       world.disk.capacityBytes(capacity);
-      full += live(world) ? 0 : 1;
+      full += runWorkload(world) ? 0 : 1;
       WalWorld after = world.fork(world.disk.afterPowerLoss(Choices.oldest()));
       after.disk.capacityBytes(Long.MAX_VALUE);
       after.reopenAndCheck();
-      after.checkGoesOn();
+      after.checkStillWorks();
     }
     assertThat(full).isGreaterThan(20);
   }

@@ -19,12 +19,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What goes wrong once while the next segment is prepared is over once it has gone. */
+/**
+ * Tests that the log recovers from a transient failure to preallocate its next segment, the spare.
+ */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // A hang must fail.
 class SpareTest {
   private static final String UNFINISHED = "spare.tmp";
 
-  /** Appends until the log is full; returns why. */
+  /**
+   * Appends until the log is full, and returns the exception.
+   */
   private static WalFullException fill(WalWorld world) {
     for (int i = 0; i < 100; i++) {
       try {
@@ -36,7 +40,9 @@ class SpareTest {
     throw new AssertionError("never full");
   }
 
-  /** The disk says no to each of these kinds of operation on an unfinished spare, once. */
+  /**
+   * Returns a log whose disk fails each of these operations on the unfinished spare once.
+   */
   private static WalWorld failingOnce(Set<Kind> kinds) {
     WalWorld world = WalWorld.opened();
     Set<Kind> left = EnumSet.copyOf(kinds);
@@ -48,7 +54,7 @@ class SpareTest {
     return world;
   }
 
-  private static void checkTakenAgain(WalWorld world) {
+  private static void checkRecovers(WalWorld world) {
     assertThatThrownBy(() -> world.append(2000, true)).isInstanceOf(WalFullException.class);
     world.nanos += Duration.ofSeconds(1).toNanos();
     for (int i = 0; i < 30; i++) {
@@ -56,36 +62,38 @@ class SpareTest {
     }
     world.close();
     world.reopenAndCheck();
-    world.checkGoesOn();
+    world.checkStillWorks();
   }
 
   @Test
-  void a_preparation_that_fails_once_at_any_step_is_made_up_for() {
+  void a_preallocation_that_fails_at_any_step_is_retried() {
     for (Kind kind : Set.of(Kind.CREATE, Kind.WRITE, Kind.FORCE, Kind.RENAME)) {
       WalWorld world = failingOnce(EnumSet.of(kind));
       assertThat(fill(world)).hasRootCauseMessage("input/output error at %s %s", kind, UNFINISHED);
-      checkTakenAgain(world);
+      checkRecovers(world);
     }
   }
 
   @Test
-  void what_could_not_even_be_removed_is_removed_by_the_next_attempt() {
+  void the_next_attempt_deletes_a_file_that_a_failed_cleanup_left() {
     for (Kind kind : Set.of(Kind.WRITE, Kind.FORCE, Kind.RENAME)) {
       WalWorld world = failingOnce(EnumSet.of(kind, Kind.DELETE));
       assertThat(fill(world).getCause().getCause().getSuppressed()).hasSize(1);
-      checkTakenAgain(world);
+      checkRecovers(world);
     }
   }
 
-  /** An error while a log is on its way to the first spare behind its first segment. */
-  private static SimDisk outOfMemoryAt(Kind kind, AtomicInteger drills) {
+  /**
+   * Returns a disk that throws an {@link OutOfMemoryError} once, while the second segment is preallocated.
+   */
+  private static SimDisk outOfMemoryAt(Kind kind, AtomicInteger injections) {
     SimDisk disk = new SimDisk();
     AtomicInteger created = new AtomicInteger();
     disk.plan(
         op -> {
           boolean spare = op.file().equals(UNFINISHED);
           created.addAndGet(spare && op.kind() == Kind.CREATE ? 1 : 0);
-          if (spare && created.get() == 2 && op.kind() == kind && drills.getAndIncrement() == 0) {
+          if (spare && created.get() == 2 && op.kind() == kind && injections.getAndIncrement() == 0) {
             throw new OutOfMemoryError("drill");
           }
           return Fault.NONE;
@@ -94,11 +102,11 @@ class SpareTest {
   }
 
   @Test
-  void an_error_while_preparing_refuses_appends_and_does_not_hold_them_for_ever() {
+  void an_error_during_preallocation_rejects_appends_instead_of_blocking_them() {
     for (Kind kind : Set.of(Kind.CREATE, Kind.WRITE, Kind.FORCE, Kind.RENAME)) {
       AtomicLong nanos = new AtomicLong();
-      AtomicInteger drills = new AtomicInteger();
-      SimDisk disk = outOfMemoryAt(kind, drills);
+      AtomicInteger injections = new AtomicInteger();
+      SimDisk disk = outOfMemoryAt(kind, injections);
       WalRuntime runtime = new WalRuntime(nanos::get, nanos::incrementAndGet, "a test", false);
       try (WriteAheadLog log = WriteAheadLog.open(disk, WalWorld.SMALL, runtime)) {
         WalFullException full = null;
@@ -126,7 +134,7 @@ class SpareTest {
         log.replay(0, each -> each.word0() == found[0]++);
         assertThat(found[0]).isEqualTo(taken);
       }
-      assertThat(drills.get()).isPositive();
+      assertThat(injections.get()).isPositive();
       assertThat(disk.operations()).extracting(Operation::kind).contains(kind);
     }
   }

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The log with its own threads, on a disk that does not answer, or answers with an error. */
+/**
+ * Tests the log with its real writer thread on a disk that stalls or fails.
+ */
 @Timeout(300)
 @Tag("repeat")
 class StalledDiskTest {
@@ -35,7 +37,9 @@ class StalledDiskTest {
   private final SimDisk disk = new SimDisk();
   private final CountDownLatch stall = new CountDownLatch(1);
 
-  /** Lets go of what is stalled before the log is closed, so that a failing test ends. */
+  /**
+   * Releases a stalled operation before the log is closed, so that a failing test does not hang.
+   */
   private interface Release extends AutoCloseable {
     @Override
     void close();
@@ -53,8 +57,10 @@ class StalledDiskTest {
     assertThat(thread.isAlive()).isTrue();
   }
 
-  /** Whether it waits for room, not merely for the lock of the queue. */
-  private static boolean isHeldBack(Thread appender) {
+  /**
+   * Returns whether the thread is waiting for queue space, rather than for the queue's lock.
+   */
+  private static boolean isWaitingForSpace(Thread appender) {
     return Arrays.stream(appender.getStackTrace())
         .anyMatch(frame -> frame.getMethodName().equals("awaitUninterruptibly"));
   }
@@ -78,7 +84,7 @@ class StalledDiskTest {
   }
 
   @Test
-  void what_was_queued_while_a_force_ran_is_not_acknowledged_by_it() throws Exception {
+  void an_fsync_does_not_acknowledge_records_queued_while_it_ran() throws Exception {
     List<CountDownLatch> reached = List.of(new CountDownLatch(1), new CountDownLatch(1));
     List<CountDownLatch> released = List.of(new CountDownLatch(1), new CountDownLatch(1));
     AtomicInteger forces = new AtomicInteger();
@@ -131,7 +137,7 @@ class StalledDiskTest {
   }
 
   @Test
-  void a_full_queue_holds_appenders_back_and_an_interrupt_loses_nothing() throws Exception {
+  void a_full_queue_blocks_appenders_and_an_interrupt_loses_nothing() throws Exception {
     List<Long> positions = new ArrayList<>();
     AtomicBoolean flagKept = new AtomicBoolean();
     try (WriteAheadLog log = openedThenStalled();
@@ -147,7 +153,7 @@ class StalledDiskTest {
                     log.awaitDurable(positions.getLast());
                     flagKept.compareAndSet(true, Thread.currentThread().isInterrupted());
                   });
-      await().until(() -> isHeldBack(appender));
+      await().until(() -> isWaitingForSpace(appender));
       assertThat(positions.size()).isBetween(2, 7);
       appender.interrupt();
       awaitWaiting(appender);
@@ -163,7 +169,7 @@ class StalledDiskTest {
   }
 
   @Test
-  void a_force_that_fails_fails_all_waiting_writers_and_is_never_tried_again() {
+  void a_failed_fsync_fails_all_waiters_and_is_never_retried() {
     WriteAheadLog log = WriteAheadLog.open(disk, config, WalRuntime.threads());
     long safe = log.append(1, 0, 0, 0, new byte[10], true);
     log.awaitDurable(safe);
@@ -197,12 +203,12 @@ class StalledDiskTest {
   }
 
   @Test
-  void what_is_chained_to_a_future_may_block_without_holding_up_the_disk() throws Exception {
+  void a_blocking_future_callback_does_not_stall_the_writer() throws Exception {
     CountDownLatch later = new CountDownLatch(1);
     CountDownLatch chained = new CountDownLatch(1);
     try (WriteAheadLog log = openedThenStalled();
         Release release = later::countDown;
-        Release goOn = stall::countDown) {
+        Release resume = stall::countDown) {
       CompletableFuture<Void> blocked =
           log.whenDurable(log.append(1, 0, 0, 0, new byte[10], true))
               .thenRun(

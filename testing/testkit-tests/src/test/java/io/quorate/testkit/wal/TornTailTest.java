@@ -18,10 +18,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The power goes while the last batch is on its way to the disk. */
+/**
+ * Tests recovery from a power loss while the last batch is being written.
+ */
 class TornTailTest {
 
-  /** Last batches of different shapes: each is appended, then written at once. */
+  /**
+   * Returns final batches of different shapes, each of which reaches the disk in one write.
+   */
   static Stream<Consumer<WalWorld>> batches() {
     return Stream.of(
         world -> world.append(200, true),
@@ -39,7 +43,8 @@ class TornTailTest {
           world.append(1102, true);
         },
         world -> {
-          world.appendDurably(220); // Up to 24 bytes before a sector ends: halves the next header.
+          // Ends 24 bytes before a sector boundary, so the next header spans two sectors.
+          world.appendDurably(220);
           world.append(600, false);
           world.append(80, true);
         },
@@ -63,7 +68,7 @@ class TornTailTest {
   @ParameterizedTest
   @Tag("trap-9")
   @MethodSource("batches")
-  void torn_at_every_byte_is_cut_and_nothing_acknowledged_is_lost(Consumer<WalWorld> batch) {
+  void a_batch_torn_at_any_byte_is_truncated_and_loses_nothing_acknowledged(Consumer<WalWorld> batch) {
     WalWorld world = base();
     batch.accept(world);
     int before = world.disk.changes();
@@ -74,19 +79,19 @@ class TornTailTest {
 
     Set<Verdict> verdicts = EnumSet.noneOf(Verdict.class);
     for (int kept = 0; kept <= write.bytes(); kept++) {
-      for (boolean machineGoesOn : List.of(true, false)) {
+      for (boolean onlyProcessDies : List.of(true, false)) {
         WalWorld torn = base();
         batch.accept(torn);
         torn.disk.plan(FaultPlan.at(before, new Fault.PowerLoss(kept)));
         assertThat(WalWorld.survives(() -> torn.await(torn.appended.getLast().end()))).isFalse();
         torn.disk =
-            machineGoesOn
+            onlyProcessDies
                 ? torn.disk.afterProcessDeath()
                 : torn.disk.afterPowerLoss(Choices.newest());
         torn.reopenAndCheck();
         verdicts.add(torn.log().recovery().verdict());
         if (kept % 8 == 0) {
-          torn.checkGoesOn();
+          torn.checkStillWorks();
         }
       }
     }
@@ -96,7 +101,7 @@ class TornTailTest {
 
   @ParameterizedTest
   @MethodSource("batches")
-  void any_subset_of_sectors_is_cut_to_a_prefix(Consumer<WalWorld> batch) {
+  void any_subset_of_written_sectors_recovers_to_a_prefix(Consumer<WalWorld> batch) {
     WalWorld world = base();
     batch.accept(world);
     world.disk.plan(FaultPlan.at(world.disk.changes() + 1, new Fault.PowerLoss(0)));
@@ -108,13 +113,13 @@ class TornTailTest {
               WalWorld torn = world.fork(world.disk.copy().afterPowerLoss(choices));
               torn.reopenAndCheck();
               assertThat(torn.log().recovery().verdict()).isIn(Verdict.CLEAN, Verdict.TORN);
-              torn.checkGoesOn();
+              torn.checkStillWorks();
             });
     assertThat(runs).isGreaterThan(1);
   }
 
   @Test
-  void the_power_going_again_while_the_torn_end_is_cut_leaves_no_other_records() {
+  void a_second_power_loss_during_repair_still_recovers_to_a_prefix() {
     WalWorld world = base();
     world.append(700, false);
     world.append(701, true);
@@ -136,7 +141,7 @@ class TornTailTest {
             for (long seed = 0; seed < 2; seed++) {
               WalWorld end = again.fork(again.disk.copy().afterPowerLoss(Choices.seeded(seed)));
               end.reopenAndCheck();
-              end.checkGoesOn();
+              end.checkStillWorks();
             }
           }
         });

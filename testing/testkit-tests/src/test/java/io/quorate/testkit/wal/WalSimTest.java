@@ -16,18 +16,20 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Long random lives of a log: many crashes in a row, each checked; a failure names its seed. */
+/**
+ * Runs random workloads with repeated crashes on a simulated disk. A failure reports its seed.
+ */
 class WalSimTest {
   private static final int SEEDS = Integer.getInteger("quorate.wal.seeds", 300);
   private static final long FIRST_SEED = Long.getLong("quorate.wal.seed", 1L);
 
   @Test
   @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void many_lives_in_a_row_lose_nothing_acknowledged() {
+  void repeated_crashes_lose_nothing_acknowledged() {
     int[] crashes = {0};
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
       try {
-        crashes[0] += lives(seed);
+        crashes[0] += runWithCrashes(seed);
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("replay with -Dquorate.wal.seeds=1 -Dquorate.wal.seed=" + seed, e);
       }
@@ -35,7 +37,7 @@ class WalSimTest {
     assertThat(crashes[0]).isGreaterThan(SEEDS);
   }
 
-  private static int lives(long seed) {
+  private static int runWithCrashes(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     WalConfig config =
         WalConfig.defaults()
@@ -45,7 +47,7 @@ class WalSimTest {
             .freeBytesMin(0);
     WalWorld world = new WalWorld(new SimDisk(), config);
     int crashes = 0;
-    for (int life = 0; life < 6; life++) {
+    for (int restart = 0; restart < 6; restart++) {
       int at = world.disk.changes() + random.nextInt(120);
       Fault fault =
           random.nextInt(3) == 0
@@ -66,7 +68,7 @@ class WalSimTest {
               : world.disk.afterPowerLoss(Choices.seeded(random.nextLong()));
     }
     world.reopenAndCheck();
-    world.checkGoesOn();
+    world.checkStillWorks();
     return crashes;
   }
 
@@ -108,15 +110,15 @@ class WalSimTest {
     WalWorld lost = world.fork(world.disk.copy().afterPowerLoss(Choices.newest()));
     lost.reopenAndCheck();
     assertThat(lost.appended).hasSize(2);
-    long riding = world.append(10, true);
-    world.await(riding);
+    long nextForced = world.append(10, true);
+    world.await(nextForced);
     world.disk = world.disk.afterPowerLoss(Choices.oldest());
     world.reopenAndCheck();
     assertThat(world.appended).hasSize(5);
   }
 
   @Test
-  void futures_complete_in_the_order_of_their_positions_whenever_they_were_asked_for() {
+  void futures_complete_in_position_order_regardless_of_registration_order() {
     WalWorld world = WalWorld.opened();
     List<Long> ends = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
@@ -132,7 +134,7 @@ class WalSimTest {
   }
 
   @Test
-  void waiting_for_a_lazy_record_asks_for_a_force() {
+  void waiting_for_a_lazy_record_triggers_an_fsync() {
     WalWorld world = WalWorld.opened();
     long lazy = world.append(200, false);
     world.await(lazy);
@@ -141,7 +143,7 @@ class WalSimTest {
   }
 
   @Test
-  void a_disk_that_fills_up_keeps_a_segment_for_what_must_end_and_recovers_by_truncation() {
+  void a_full_disk_keeps_one_segment_in_reserve_and_recovers_after_truncation() {
     WalConfig config = WalWorld.SMALL.freeBytesMin(10_000);
     WalWorld world = new WalWorld(new SimDisk(), config);
     world.disk.capacityBytes(4L * config.segmentBytes() + 9_000);

@@ -20,9 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log on a simulated disk next to a record of everything that was asked of it, so that each
- * opening can be checked: what was acknowledged is there, what is there was appended, in order, and
- * appends of several records are whole.
+ * A harness for a write-ahead log on a simulated disk. It records every append, so that each recovery can be checked: the log must hold a prefix of the appends that includes all acknowledged ones and splits no atomic append.
  */
 final class WalWorld {
   static final WalConfig SMALL =
@@ -32,7 +30,9 @@ final class WalWorld {
           .recordBytesMax(3 << 10)
           .freeBytesMin(0);
 
-  /** What was asked to be appended. */
+  /**
+   * A requested append.
+   */
   record Asked(long group, int type, int stream, long word0, byte[] payload) {}
 
   final WalConfig config;
@@ -40,10 +40,14 @@ final class WalWorld {
   @Nullable WriteAheadLog log;
   long nanos;
 
-  /** In the order of their positions; a crash cuts its end off. */
+  /**
+   * The appended records in position order. Those lost in a crash are removed after recovery.
+   */
   final List<WalRecord> appended = new ArrayList<>();
 
-  /** For each of {@link #appended}, the number of its append: equal numbers are one append. */
+  /**
+   * The append to which each element of {@link #appended} belongs.
+   */
   final List<Long> groups = new ArrayList<>();
 
   private long group;
@@ -68,7 +72,9 @@ final class WalWorld {
     return open;
   }
 
-  /** A copy that goes on independently, at the same point, without an open log. */
+  /**
+   * Returns an independent harness with the same history on another disk. Its log is not open yet.
+   */
   WalWorld fork(SimDisk on) {
     WalWorld fork = new WalWorld(on, config);
     fork.nanos = nanos;
@@ -151,7 +157,8 @@ final class WalWorld {
   }
 
   void truncateBefore(long position) {
-    truncated = Math.max(truncated, position); // From the call on, the caller can do without.
+    // Recorded first, because a failed call may still delete segments.
+    truncated = Math.max(truncated, position);
     log().truncateBefore(position);
   }
 
@@ -173,8 +180,7 @@ final class WalWorld {
   }
 
   /**
-   * Opens and checks, as an owner that refuses corruption: a prefix of what was appended, all that
-   * was acknowledged, whole appends. What is missing is forgotten, so that the world can go on.
+   * Reopens the log and checks the recovered records. Unacknowledged records that were lost are dropped from the history, so that the test can continue.
    */
   void reopenAndCheck() {
     open();
@@ -208,8 +214,10 @@ final class WalWorld {
     acknowledged = Math.max(acknowledged, log().durablePosition());
   }
 
-  /** What was opened goes on to work: appends, closes, and is there again. */
-  void checkGoesOn() {
+  /**
+   * Checks that the recovered log accepts appends, and then closes and reopens cleanly.
+   */
+  void checkStillWorks() {
     appendDurably(100);
     appendDurably(700);
     close();
@@ -218,7 +226,9 @@ final class WalWorld {
     close();
   }
 
-  /** Runs a step; returns false when the disk or the log said no. */
+  /**
+   * Runs a step, and returns false if it throws a {@link WalException}.
+   */
   static boolean survives(Runnable step) {
     try {
       step.run();
@@ -229,8 +239,7 @@ final class WalWorld {
   }
 
   /**
-   * Opens as an owner that wants a report, and checks that nothing false is delivered and nothing
-   * acknowledged is missing without being reported.
+   * Opens the log with the {@code REPORT} policy. Checks that it delivers only records that were appended, and reports every missing acknowledged record as lost.
    */
   static Recovery checkReported(SimDisk disk, WalWorld truth, long acknowledged) {
     WalConfig reporting = truth.config.onRot(WalConfig.OnRot.REPORT);

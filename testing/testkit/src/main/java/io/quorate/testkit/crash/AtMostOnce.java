@@ -2,7 +2,9 @@ package io.quorate.testkit.crash;
 
 import io.quorate.core.tx.machine.Call;
 
-/** {@link Invariants#C}. */
+/**
+ * Checks {@link Invariants#C}: each phase of a branch takes effect at most once.
+ */
 final class AtMostOnce extends Invariant {
   AtMostOnce() {
     super(Invariants.C);

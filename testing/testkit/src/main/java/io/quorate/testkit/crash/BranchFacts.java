@@ -3,8 +3,7 @@ package io.quorate.testkit.crash;
 import io.quorate.core.tx.Phase;
 
 /**
- * The real effects at one participant, recorded independently of its answers, the log and the
- * protocol. Not thread-safe.
+ * The actual effects at one participant, recorded independently of the log and the protocol. Not thread-safe.
  */
 final class BranchFacts {
   private final String name;
@@ -31,7 +30,9 @@ final class BranchFacts {
     };
   }
 
-  /** Whether the effect of TRY is there: not undone, and not made final either. */
+  /**
+   * Returns whether TRY took effect and was neither cancelled nor confirmed.
+   */
   boolean isReserved() {
     return isInPlace() && !isConfirmed();
   }
@@ -45,12 +46,16 @@ final class BranchFacts {
     return confirms > 0;
   }
 
-  /** Whether a CANCEL was answered with Ok, even where there was nothing to undo. */
+  /**
+   * Returns whether a CANCEL succeeded, even if there was nothing to undo.
+   */
   boolean isCancelled() {
     return cancelled;
   }
 
-  /** The newest epoch a call came with. */
+  /**
+   * Returns the highest epoch that the participant has seen.
+   */
   long newestEpoch() {
     return newestEpoch;
   }
@@ -67,7 +72,7 @@ final class BranchFacts {
     cancelled = true;
   }
 
-  void heard(long epoch) {
+  void observeEpoch(long epoch) {
     newestEpoch = Math.max(newestEpoch, epoch);
   }
 

@@ -1,19 +1,28 @@
 package io.quorate.testkit.crash;
 
 /**
- * The faults that may still strike in one run: a limit for each kind, and one for all. Not
- * thread-safe.
+ * The remaining fault budget of one run, per {@link Fault.Kind} and in total. Not thread-safe.
  */
 final class Budget {
 
-  /** The limits a run starts with. */
+  /**
+   * The initial budget of a run.
+   * @param crashes coordinator crashes and pauses
+   * @param turns refusals and cancellations
+   * @param mishaps all other faults, such as lost messages
+   * @param total faults of any kind
+   */
   record Limits(int crashes, int turns, int mishaps, int total) {
 
-    /** No limit at all, for a run whose faults are given. */
+    /**
+     * No limits, for replaying a run whose faults are fixed.
+     */
     static final Limits NONE =
         new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
-    /** The largest number of faults that can strike. */
+    /**
+     * Returns the maximum number of faults in a run.
+     */
     int most() {
       return Math.min(total, crashes + turns + mishaps);
     }
@@ -47,7 +56,9 @@ final class Budget {
     total = limits.total();
   }
 
-  /** Whether no fault can strike any more. */
+  /**
+   * Returns whether the total budget is exhausted.
+   */
   boolean isSpent() {
     return total == 0;
   }

@@ -1,9 +1,7 @@
 package io.quorate.testkit.crash;
 
 /**
- * Makes the choices wherever a run could continue in more than one way. The choice points are
- * numbered from 0 in each run; choice 0 means no fault. A run is a function of its choices, so
- * those that are not 0 are enough to repeat it.
+ * Resolves the nondeterminism of a run. Choice points are numbered from 0 in each run, and choice 0 means no fault. A run is fully determined by its choices, so the non-zero ones suffice to replay it.
  */
 abstract class Choices {
   private int point;
@@ -14,23 +12,26 @@ abstract class Choices {
   }
 
   /**
-   * Which fault strikes, if any.
-   *
-   * @param codes the first is 0 for none, then those of the faults that may
-   * @param count how many of {@code codes} there are
+   * Chooses a fault to inject and returns its code, or 0 for none.
+   * @param codes 0, followed by the codes of the candidate faults
+   * @param count the number of valid elements in {@code codes}
    */
   final int fault(int[] codes, int count) {
     int at = point++;
     return count == 1 ? decided(at) : decideFault(at, codes, count);
   }
 
-  /** One of {@code count} ways, all of them legal at no cost: 0 to {@code count - 1}. */
+  /**
+   * Chooses one of {@code count} alternatives that use no fault budget, such as delivery orders.
+   */
   final int free(int count) {
     int at = point++;
     return count == 1 ? decided(at) : decideFree(at, count);
   }
 
-  /** There is one way only; always 0. */
+  /**
+   * Passes a choice point that has only one alternative, and returns 0.
+   */
   int decided(int at) {
     return 0;
   }

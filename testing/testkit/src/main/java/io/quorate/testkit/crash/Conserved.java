@@ -3,7 +3,9 @@ package io.quorate.testkit.crash;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.machine.Call;
 
-/** {@link Invariants#B}. */
+/**
+ * Checks {@link Invariants#B}: CONFIRM and CANCEL take effect only after TRY and exclude each other, and TRY never takes effect after CANCEL.
+ */
 final class Conserved extends Invariant {
   Conserved() {
     super(Invariants.B);

@@ -90,7 +90,7 @@ public final class CrashPoints {
             Settings.Work.COUNTED,
             () -> new OneRowBarrier(true),
             false,
-            clock -> SimLogLife.on(SimTransactionLog.on(clock), log -> log),
+            clock -> SimLogHandle.on(SimTransactionLog.on(clock), log -> log),
             false,
             Map.of());
     return new CrashPoints(protocol, settings);
@@ -245,7 +245,7 @@ public final class CrashPoints {
    */
   public CrashPoints on(LogHome home) {
     requireNonNull(home, "home");
-    CrashPoints there = with(settings.logs(clock -> RealLogLife.in(home)));
+    CrashPoints there = with(settings.logs(clock -> RealLogHandle.in(home)));
     return home.manyOpen() ? there : there.without(Fault.PAUSE);
   }
 
@@ -254,7 +254,9 @@ public final class CrashPoints {
         true, guarded, requireNonNull(reset, "reset"), requireNonNull(check, "check"));
   }
 
-  /** For tests of this package: other participants, another log. */
+  /**
+   * Returns a copy with other settings. Tests use it to substitute participants or logs.
+   */
   CrashPoints with(Settings changed) {
     return new CrashPoints(protocol, changed);
   }

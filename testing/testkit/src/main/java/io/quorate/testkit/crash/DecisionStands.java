@@ -5,7 +5,9 @@ import io.quorate.core.tx.machine.Standing;
 import java.util.HashMap;
 import java.util.Map;
 
-/** {@link Invariants#D}. A decision counts as soon as all appended records are durable. */
+/**
+ * Checks {@link Invariants#D}: a durable decision never changes. A decision counts as durable once all appended records are.
+ */
 final class DecisionStands extends Invariant {
   private final Map<TxFacts, Outcome.Direction> durable = new HashMap<>();
   private final Map<TxFacts, Outcome.Direction> latest = new HashMap<>();

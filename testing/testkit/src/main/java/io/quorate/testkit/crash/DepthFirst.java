@@ -2,10 +2,14 @@ package io.quorate.testkit.crash;
 
 import java.util.Arrays;
 
-/** Plays every sequence of choices once, depth first. */
+/**
+ * Enumerates every sequence of choices, depth first.
+ */
 final class DepthFirst extends Choices {
 
-  /** One point at which this run could have gone another way. */
+  /**
+   * A choice point with more than one alternative.
+   */
   private static final class Fork {
     final int at;
     final int count;
@@ -35,7 +39,9 @@ final class DepthFirst extends Choices {
     passed = 0;
   }
 
-  /** Turns to the next sequence; false where all have been taken. */
+  /**
+   * Backtracks to the next sequence, or returns false if all have been explored.
+   */
   boolean next() {
     while (depth > 0) {
       Fork last = forks[depth - 1];

@@ -6,7 +6,9 @@ import io.quorate.testkit.sim.SimTrace;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a protocol in many ways, or in one. */
+/**
+ * Explores the runs of a protocol exhaustively or by sampling, and shrinks and replays violations.
+ */
 final class Explorer<S> {
   private static final int SHRINKS_MAX = 10_000;
 
@@ -19,8 +21,7 @@ final class Explorer<S> {
   }
 
   /**
-   * Every run there is within the limits. Those with fewer faults come first, so that the first
-   * violation found is one of the shortest.
+   * Explores every run within the limits by iterative deepening on the number of faults, so that the first violation found has as few faults as possible.
    */
   CrashReport exhaust(Ticker ticker) {
     long startedAt = ticker.nanos();
@@ -28,7 +29,7 @@ final class Explorer<S> {
     Tally tally = new Tally();
     long runs = 0;
     for (int faults = 0; faults <= settings.limits().most(); faults++) {
-      // Runs with fewer faults are runs of this turn too: only the last turn's are counted.
+      // Each iteration also covers the runs with fewer faults, so only the last one is counted.
       tally = new Tally();
       runs = 0;
       DepthFirst choices = new DepthFirst();
@@ -67,11 +68,11 @@ final class Explorer<S> {
   CrashTrace replay(Script script) {
     SimTrace trace = SimTrace.kept();
     Violated violated = violation(script.choices(), Budget.Limits.NONE, trace, new Tally());
-    CrashTrace told = new CrashTrace(trace.lines(), trace.hashText());
+    CrashTrace result = new CrashTrace(trace.lines(), trace.hashText());
     if (violated != null) {
-      throw new CrashViolation(protocol.id(), violated, script.toString(), told);
+      throw new CrashViolation(protocol.id(), violated, script.toString(), result);
     }
-    return told;
+    return result;
   }
 
   private CrashReport report(Tally tally, long runs, Ticker ticker, long startedAt) {
@@ -103,8 +104,7 @@ final class Explorer<S> {
   }
 
   /**
-   * A run with fewer faults that violates the same invariant: the first that a search from no fault
-   * on comes across in a bounded number of runs, else the given one without what it does not need.
+   * Shrinks a failing run. It first searches a bounded number of runs, fewest faults first, for a violation of the same invariant. If that bound is reached, it removes unnecessary choices from the given script instead.
    */
   private Script shortest(Script script, Violated violated) {
     int runs = 0;
@@ -112,7 +112,7 @@ final class Explorer<S> {
       DepthFirst choices = new DepthFirst();
       do {
         if (runs++ == SHRINKS_MAX) {
-          return withoutTheNeedless(script, violated);
+          return removeUnneededChoices(script, violated);
         }
         Violated found =
             violation(choices, settings.limits().total(faults), SimTrace.hashed(), new Tally());
@@ -124,7 +124,7 @@ final class Explorer<S> {
     return script;
   }
 
-  private Script withoutTheNeedless(Script script, Violated violated) {
+  private Script removeUnneededChoices(Script script, Violated violated) {
     Script shortest = script;
     int tries = 0;
     boolean shrunk = true;
@@ -151,7 +151,9 @@ final class Explorer<S> {
     }
   }
 
-  /** The same run again, with its trace. */
+  /**
+   * Replays a failing run with tracing enabled, and checks that it fails in the same way.
+   */
   private CrashViolation explain(Script script, Violated violated) {
     try {
       replay(script);

@@ -62,7 +62,9 @@ public enum Fault {
   /** Like {@link #LOG_AWAY_WRITTEN}, except that nothing was written. */
   LOG_AWAY_LOST(14, Kind.MISHAP);
 
-  /** The category of a fault. Each category has its own limit per run. */
+  /**
+   * The category of a fault, each with its own limit per run. {@code CRASH} stops a coordinator, {@code TURN} is a refusal or cancellation, and {@code MISHAP} is any other fault.
+   */
   enum Kind {
     CRASH,
     TURN,

@@ -5,8 +5,7 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.Call;
 
 /**
- * {@link Invariants#I}. The log knows a newer epoch from the moment it is acquired; a participant
- * from the first call that carries it.
+ * Checks {@link Invariants#I}, fencing. The log must reject an epoch as soon as a newer one is acquired, and a participant as soon as it has received a call with a newer one.
  */
 final class FencedOut extends Invariant {
   FencedOut() {

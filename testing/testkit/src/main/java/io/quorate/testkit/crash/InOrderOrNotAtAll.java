@@ -3,7 +3,9 @@ package io.quorate.testkit.crash;
 import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Standing;
 
-/** {@link Invariants#H}, for protocols whose TRY is final unless undone. */
+/**
+ * Checks {@link Invariants#H}, the saga guarantee: steps run in dependency order, compensations run in reverse order, and either all steps remain in effect or none.
+ */
 final class InOrderOrNotAtAll extends Invariant {
   InOrderOrNotAtAll() {
     super(Invariants.H);

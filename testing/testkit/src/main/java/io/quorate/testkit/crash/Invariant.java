@@ -7,8 +7,7 @@ import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Standing;
 
 /**
- * A condition that must hold in every run. Gets all events in order, and checks recorded facts
- * only, nothing that the code under test reports about itself. One object serves one run.
+ * A condition that must hold in every run. An instance receives the events of one run in order, and checks them against the facts that the simulator has recorded.
  */
 abstract class Invariant {
   private final Invariants.Statement statement;
@@ -21,37 +20,42 @@ abstract class Invariant {
     return statement;
   }
 
-  /** A business effect has just happened. */
+  /**
+   * Called after a call has taken effect at a participant.
+   */
   void effect(TxFacts tx, BranchFacts branch, Call call) {}
 
   /**
-   * A participant has answered.
-   *
-   * @param newestBefore the newest epoch it had heard of when the call came
+   * Called after a participant has responded.
+   * @param newestBefore the highest epoch that it had seen before the call
    */
   void answered(TxFacts tx, Call call, Verdict verdict, long newestBefore) {}
 
   /**
-   * The log has accepted an append.
-   *
-   * @param newest the newest epoch handed out by then
+   * Called after the log has accepted an append.
+   * @param newest the newest epoch acquired so far
    */
   void appended(TxFacts tx, Epoch epoch, Epoch newest) {}
 
   /**
-   * A transaction has moved.
-   *
-   * @param durable whether all that was ever appended is durable now
+   * Called after a state transition.
+   * @param durable whether all appended records are durable
    */
   void moved(TxFacts tx, Standing standing, boolean durable) {}
 
-  /** What was volatile has been lost, or not. */
+  /**
+   * Called after a coordinator crash, which may have lost records that were not durable.
+   */
   void crashed() {}
 
-  /** Callers have just got an outcome. */
+  /**
+   * Called when a caller receives an outcome.
+   */
   void told(TxFacts tx, Outcome<byte[]> outcome) {}
 
-  /** Nothing moves any more, and all faults are over. */
+  /**
+   * Called at the end of the run, when no events or faults remain.
+   */
   void quiescent(TxFacts tx) {}
 
   final void require(boolean holds, TxFacts tx, String otherwise) {

@@ -87,7 +87,9 @@ public final class Invariants {
     return ALL;
   }
 
-  /** One object of each, for one run. C before B: a duplicate is also a loss of balance. */
+  /**
+   * Creates the checkers for one run. C precedes B, so that a duplicate effect that violates both is reported as a duplicate.
+   */
   static List<Invariant> forOneRun() {
     return List.of(
         new FencedOut(),

@@ -6,16 +6,24 @@ import io.quorate.core.tx.log.TransactionLog;
 import java.util.List;
 import java.util.Set;
 
-/** The log as one coordinator process has it open. Not thread-safe. */
+/**
+ * One coordinator process's handle on the log. Not thread-safe.
+ */
 interface LogHandle {
 
-  /** What the coordinator sees. */
+  /**
+   * Returns the log that the coordinator uses.
+   */
   TransactionLog log();
 
-  /** What the ids of this run's transactions begin with. */
+  /**
+   * Returns the prefix of this run's transaction IDs.
+   */
   String prefix();
 
-  /** Records as they are appended. */
+  /**
+   * Returns the records to append in place of the given ones.
+   */
   default List<LogRecord> toWrite(List<LogRecord> records) {
     return records;
   }
@@ -24,19 +32,24 @@ interface LogHandle {
   int volatileAppends();
 
   /**
-   * The process dies.
-   *
-   * @param kept how many volatile appends survive, from the oldest
-   * @return the log for the next process
+   * Simulates a crash of the process.
+   * @param kept the number of volatile appends that survive, oldest first
+   * @return the handle for the next process
    */
   LogHandle crash(int kept);
 
-  /** Another process opens the log while this one is paused, and loses nothing. */
+  /**
+   * Opens the log for another process while this one is paused. No appends are lost.
+   */
   LogHandle pause();
 
-  /** The names of the locks that a transaction holds, where that can be seen. */
+  /**
+   * Returns the locks that a transaction holds, or an empty set if the log does not expose them.
+   */
   Set<String> locks(TxId tx);
 
-  /** Nothing more happens in this run. */
+  /**
+   * Releases the resources of this run.
+   */
   void end();
 }

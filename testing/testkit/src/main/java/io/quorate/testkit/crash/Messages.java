@@ -89,7 +89,8 @@ final class Messages<S> {
         "sender", "message", message.name().hashCode(), () -> message.tx() + ": " + message.name());
     var response = process.stepped().runtime().request(message.tx(), message.body());
     if (response.state() == Future.State.SUCCESS) {
-      // After the end, a sender reads the log instead of relying on the response.
+      // Once the transaction has finished, a sender reads the log instead of relying on the
+      // response.
       if (message.isSignal() && response.resultNow().outcome() instanceof Outcome.Pending) {
         acknowledged.add(message);
       }
@@ -108,13 +109,13 @@ final class Messages<S> {
     }
     byte[] body = model.signal(wait.branch(), value(tx, wait.branch()), run.now());
     Message signal = new Message(tx, "signal " + wait.branch(), body, true);
-    run.offerNothing();
+    run.clearOffers();
     run.offer(Fault.DUPLICATE);
     if (until != null) {
       run.offer(Fault.CALL_LOST);
       run.offer(Fault.CALL_LATE);
     }
-    switch (run.struck()) {
+    switch (run.injected()) {
       case null -> queued.add(signal);
       case DUPLICATE -> queued.addAll(List.of(signal, signal));
       case CALL_LATE -> run.world().at(requireNonNull(until), () -> queued.add(signal));

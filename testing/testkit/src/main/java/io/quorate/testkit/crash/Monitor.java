@@ -67,8 +67,7 @@ final class Monitor {
   }
 
   /**
-   * A participant's work took effect. Code without a barrier answers a repeated call itself without
-   * repeating the effect; then only the first answer counts.
+   * Records that a participant's code succeeded. Code without a barrier deduplicates calls itself, so only its first success counts as an effect.
    */
   void effect(Call call) {
     TxFacts tx = tx(call.ref().tx());
@@ -93,7 +92,7 @@ final class Monitor {
     TxFacts tx = tx(call.ref().tx());
     BranchFacts branch = tx.branch(call.ref().branch());
     long newestBefore = guarded ? branch.newestEpoch() : 0;
-    branch.heard(call.ref().epoch().number());
+    branch.observeEpoch(call.ref().epoch().number());
     switch (call.ref().phase()) {
       case TRY, CONFIRM -> {}
       case CANCEL -> {

@@ -14,13 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls under way, and the participants behind them. Calls that are out can be answered in any
- * order; between two answers nothing else of a call can be noticed, so delivery, effect and reply
- * are one event unless something goes wrong. Not thread-safe.
- *
- * <p>A call whose reply no coordinator waits for any more only affects its own branch. It commutes
- * with all events of other branches, so it is enough to let it arrive before each later call of its
- * own branch, and at the very end.
+ * Simulates the calls in flight and the participants that receive them. Calls may be delivered in any order. The intermediate states of a call are unobservable, so its delivery, effect and reply are one event unless a fault is injected. Not thread-safe.
+ * 
+ * <p>A late call, whose reply no coordinator awaits, affects only its own branch and commutes with the events of all others. It therefore suffices to try delivering it before each later call to that branch, and at the end of the run.
  */
 final class Network<S> {
   private final Run<S> run;
@@ -42,11 +38,13 @@ final class Network<S> {
     return out.size();
   }
 
-  /** Delivers one of the calls that are out, or lets something happen to it. */
+  /**
+   * Delivers one of the calls in flight, possibly with a fault.
+   */
   void deliver(int index) {
     Sent<S> sent = out.remove(index);
-    letLateOnesArrive(sent);
-    Fault fault = strike(sent);
+    maybeDeliverLateCalls(sent);
+    Fault fault = chooseFault(sent);
     if (fault != null) {
       run.note("net", fault.name(), sent.key(), sent::name);
     }
@@ -112,8 +110,8 @@ final class Network<S> {
     }
   }
 
-  private @Nullable Fault strike(Sent<S> sent) {
-    run.offerNothing();
+  private @Nullable Fault chooseFault(Sent<S> sent) {
+    run.clearOffers();
     if (sent.call().ref().phase() == Phase.TRY) {
       run.offer(Fault.REFUSAL);
     }
@@ -127,10 +125,10 @@ final class Network<S> {
         || (wakeAt != null && wakeAt.isBefore(run.now().plus(sent.call().timeout())))) {
       run.offer(Fault.SLOW);
     }
-    return run.struck();
+    return run.injected();
   }
 
-  private void letLateOnesArrive(Sent<S> next) {
+  private void maybeDeliverLateCalls(Sent<S> next) {
     for (int i = 0; i < late.size(); i++) {
       Sent<S> waiting = late.get(i);
       if (waiting.call().ref().tx().equals(next.call().ref().tx())
@@ -155,18 +153,19 @@ final class Network<S> {
     }
   }
 
-  /** Lets all calls arrive that are still under way, in the order they were sent. */
-  void letAllArrive() {
+  /**
+   * Delivers all remaining late calls, in order.
+   */
+  void deliverLateCalls() {
     List<Sent<S>> rest = List.copyOf(late);
     late.clear();
     rest.forEach(this::arriveLate);
   }
 
   /**
-   * A participant has asked for the outcome of a transaction that the log does not know: it cancels
-   * its branch.
+   * Cancels a branch as its participant would after an inquiry finds no record of the transaction.
    */
-  void forget(TxId tx, String branch, Epoch epoch) {
+  void cancelAfterInquiry(TxId tx, String branch, Epoch epoch) {
     Call call =
         new Call(new BranchRef(tx, branch, Phase.CANCEL, 1, epoch, run.now()), Settings.POLL);
     run.note(branch, "inquiry", 0, () -> "the log does not know " + tx);
@@ -175,14 +174,13 @@ final class Network<S> {
             call,
             () -> {
               run.monitor().effect(call);
-              return counted(call);
+              return stubResponse(call);
             });
     run.monitor().answered(call, verdict);
   }
 
   /**
-   * No coordinator waits any more for the replies to these calls: each call is lost, or arrives
-   * late.
+   * Abandons the calls of a transaction that has left memory. Each is either lost or delivered late.
    */
   void orphan(SimMailbox<S> mailbox) {
     for (int i = 0; i < out.size(); i++) {
@@ -219,7 +217,7 @@ final class Network<S> {
     if (refuses) {
       return new Verdict.No("refused");
     }
-    Verdict verdict = run.settings().work().performing() ? perform(sent) : counted(call);
+    Verdict verdict = run.settings().work().performing() ? perform(sent) : stubResponse(call);
     Messages<S> messages = run.messagesFor(sent);
     if (messages != null && (verdict instanceof Verdict.Ongoing || verdict instanceof Verdict.Ok)) {
       verdict = new Verdict.Ok(messages.value(call.ref().tx(), call.ref().branch()));
@@ -240,8 +238,10 @@ final class Network<S> {
     }
   }
 
-  /** The answer of a participant without business; tells one branch's result from another's. */
-  private static Verdict counted(Call call) {
+  /**
+   * Returns a stub participant's response, whose result is the branch name.
+   */
+  private static Verdict stubResponse(Call call) {
     return new Verdict.Ok(call.ref().branch().getBytes(StandardCharsets.US_ASCII));
   }
 

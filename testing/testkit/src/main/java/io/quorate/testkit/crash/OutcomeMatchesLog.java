@@ -5,7 +5,9 @@ import io.quorate.core.tx.machine.Standing;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** {@link Invariants#E}. */
+/**
+ * Checks {@link Invariants#E}: the outcomes that callers receive agree with each other, the log and the participants.
+ */
 final class OutcomeMatchesLog extends Invariant {
   OutcomeMatchesLog() {
     super(Invariants.E);
@@ -21,7 +23,7 @@ final class OutcomeMatchesLog extends Invariant {
       require(
           isConsistent(earlier, outcome),
           tx,
-          "a caller was told %s, and another %s".formatted(words(earlier), words(outcome)));
+          "a caller was told %s, and another %s".formatted(describe(earlier), describe(outcome)));
     }
   }
 
@@ -34,11 +36,10 @@ final class OutcomeMatchesLog extends Invariant {
             isConsistent(outcome, end.outcome()),
             tx,
             "a caller was told %s, but the log holds %s"
-                .formatted(words(outcome), words(end.outcome())));
+                .formatted(describe(outcome), describe(end.outcome())));
       } else {
-        // Still waiting for an operator, or unknown: the participants must be as the caller was
-        // told.
-        requirePlaces(tx, outcome);
+        // The log has no final outcome, so compare the reported one with the participants' state.
+        requireMatchingEffects(tx, outcome);
       }
       require(
           end.head() != null || !(outcome instanceof Outcome.Done),
@@ -47,7 +48,7 @@ final class OutcomeMatchesLog extends Invariant {
     }
   }
 
-  private void requirePlaces(TxFacts tx, Outcome<byte[]> outcome) {
+  private void requireMatchingEffects(TxFacts tx, Outcome<byte[]> outcome) {
     for (Standing.Branch planned : tx.plan()) {
       boolean inPlace = tx.branch(planned.name()).isInPlace();
       require(
@@ -61,7 +62,9 @@ final class OutcomeMatchesLog extends Invariant {
     }
   }
 
-  /** Whether both can be true of one transaction, {@code told} before {@code later}. */
+  /**
+   * Returns whether one transaction can have the outcome {@code told} and afterwards {@code later}.
+   */
   private static boolean isConsistent(Outcome<byte[]> told, @Nullable Outcome<byte[]> later) {
     return switch (told) {
       case Outcome.Done<byte[]> done ->
@@ -80,7 +83,7 @@ final class OutcomeMatchesLog extends Invariant {
     };
   }
 
-  private static String words(@Nullable Outcome<byte[]> outcome) {
+  private static String describe(@Nullable Outcome<byte[]> outcome) {
     return switch (outcome) {
       case null -> "nothing";
       case Outcome.Done<byte[]> done ->

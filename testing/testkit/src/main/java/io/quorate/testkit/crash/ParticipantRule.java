@@ -5,14 +5,13 @@ import io.quorate.core.tx.machine.Call;
 import java.util.function.Supplier;
 
 /**
- * How a participant handles a call: what it stores, whether its work runs, and what it answers. One
- * object serves all participants of one run.
+ * The idempotency logic of a participant, which decides whether a call runs the business code and what it returns. One instance serves all participants of a run.
  */
 interface ParticipantRule {
 
   /**
-   * @param business the work itself, in the same local transaction as what the rule remembers:
-   *     where it does not answer Ok, the rule remembers nothing of it
+   * Handles one delivery of a call.
+   * @param business the business code, which shares a local transaction with the rule's own state and has no effect unless it returns Ok
    */
   Verdict receive(Call call, Supplier<Verdict> business);
 }

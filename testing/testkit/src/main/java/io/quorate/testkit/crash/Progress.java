@@ -2,7 +2,9 @@ package io.quorate.testkit.crash;
 
 import io.quorate.core.tx.log.TxHead;
 
-/** {@link Invariants#F}. A run without end is reported by the run itself. */
+/**
+ * Checks {@link Invariants#F}, liveness: no transaction is still open when no events remain. {@link Run} itself detects a run that never terminates.
+ */
 final class Progress extends Invariant {
   Progress() {
     super(Invariants.F);

@@ -2,7 +2,9 @@ package io.quorate.testkit.crash;
 
 import io.quorate.testkit.seed.SeededRandom;
 
-/** Chooses by a seed: any of the free ways, and seldom a fault. */
+/**
+ * Makes seeded random choices, and injects faults with a low probability.
+ */
 final class RandomWalk extends Choices {
   private final SeededRandom random;
   private final double faultRate;
@@ -10,8 +12,7 @@ final class RandomWalk extends Choices {
 
   RandomWalk(long seed) {
     random = new SeededRandom(seed);
-    // Rare faults strike late in a run, frequent ones close together: both find what the other
-    // does not.
+    // The rate varies by seed: low rates reach faults late in a run, and high rates cluster them.
     faultRate = 0.01 + 0.2 * random.below(1_000) / 1_000.0;
   }
 

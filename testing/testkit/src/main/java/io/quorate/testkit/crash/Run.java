@@ -23,13 +23,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run from beginning to end: faults strike as the choices say, then it continues without faults
- * until no event is left. Throws {@link Violated} where an invariant does not hold. Not
- * thread-safe.
+ * Executes one simulated run. It injects the faults that its {@link Choices} select, and continues until no event is left. Throws {@link Violated} if an invariant does not hold. Not thread-safe.
  */
 final class Run<S> {
 
-  /** A bound on the moves of a run: a run with more moves counts as endless. */
+  /**
+   * The number of transitions and messages after which a run is considered non-terminating.
+   */
   static final int MOVES_MAX = 5_000;
 
   private static final Duration OUTAGE = Duration.ofMillis(1);
@@ -49,7 +49,7 @@ final class Run<S> {
   private int offers;
   private int moves;
   private @Nullable Throwable failure;
-  private boolean isKnownFromHere;
+  private boolean isPruned;
   private SimProcess<S> coordinator;
 
   Run(
@@ -93,13 +93,13 @@ final class Run<S> {
   /** Plays the run to its end. */
   void play() {
     try {
-      playOn();
+      playToEnd();
     } finally {
       coordinator.handle().end();
     }
   }
 
-  private void playOn() {
+  private void playToEnd() {
     choices.restart();
     settings.work().reset().run();
     for (int i = 0; i < settings.inputs().size(); i++) {
@@ -107,7 +107,7 @@ final class Run<S> {
     }
     guard(
         () -> {
-          while (!isKnownFromHere && !hasFailed() && isMoving()) {}
+          while (!isPruned && !hasFailed() && runNextEvent()) {}
         });
     if (failure instanceof RuntimeException exception) {
       throw exception;
@@ -115,10 +115,10 @@ final class Run<S> {
     if (failure instanceof Error error) {
       throw error;
     }
-    if (isKnownFromHere) {
+    if (isPruned) {
       return;
     }
-    network.letAllArrive();
+    network.deliverLateCalls();
     if (settings.inquiring()) {
       inquire();
     }
@@ -148,8 +148,10 @@ final class Run<S> {
     }
   }
 
-  /** Lets one thing happen; false where nothing is left to. */
-  private boolean isMoving() {
+  /**
+   * Executes one event, or returns false if none is left.
+   */
+  private boolean runNextEvent() {
     if (messages != null && messages.deliverNext(coordinator)) {
       return true;
     }
@@ -171,14 +173,16 @@ final class Run<S> {
     return new TxId(prefix + (submission + 1));
   }
 
-  /** Participants that hold a branch of a transaction that the log does not know cancel it. */
+  /**
+   * Lets participants cancel their reservations for transactions that are not in the log.
+   */
   private void inquire() {
     for (int i = 0; i < settings.inputs().size(); i++) {
       TxFacts facts = monitor.tx(txId(i));
       if (coordinator.handle().log().head(facts.tx()).isEmpty()) {
         for (BranchFacts branch : List.copyOf(facts.branches())) {
           if (branch.isReserved()) {
-            network.forget(facts.tx(), branch.name(), coordinator.epoch());
+            network.cancelAfterInquiry(facts.tx(), branch.name(), coordinator.epoch());
           }
         }
       }
@@ -220,33 +224,35 @@ final class Run<S> {
     }
   }
 
-  /** Whether something happens before an append, and what. */
-  @Nullable Fault strikeBefore(long where) {
-    offerNothing();
+  /**
+   * The choice point before an append. Returns the fault to inject, if any.
+   */
+  @Nullable Fault faultBeforeAppend(long where) {
+    clearOffers();
     offer(Fault.CRASH);
     offer(Fault.PAUSE);
     offer(Fault.LOG_AWAY_WRITTEN);
     offer(Fault.LOG_AWAY_LOST);
-    Fault fault = struck();
+    Fault fault = injected();
     if (fault != null) {
-      tally.struckAt(fault, where);
+      tally.injectedAt(fault, where);
     }
     return fault;
   }
 
   /** The choice point after the runtime has performed the effects of a transition. */
   void afterTransition(SimProcess<S> by, TxId tx, long where) {
-    offerNothing();
+    clearOffers();
     offer(Fault.CRASH);
     if (by.stepped().isLive(tx)) {
       offer(Fault.CANCEL);
       offer(Fault.SPURIOUS_TICK);
     }
-    Fault fault = struck();
+    Fault fault = injected();
     switch (fault) {
       case null -> {}
       case CRASH -> {
-        tally.struckAt(fault, ~where);
+        tally.injectedAt(fault, ~where);
         crash(by, "with all effects under way");
       }
       case CANCEL -> by.cancel(tx);
@@ -255,13 +261,15 @@ final class Run<S> {
     }
   }
 
-  boolean strikesPutAside() {
-    offerNothing();
+  boolean choosesEviction() {
+    clearOffers();
     offer(Fault.PUT_ASIDE);
-    return struck() != null;
+    return injected() != null;
   }
 
-  /** The process dies. */
+  /**
+   * Crashes a coordinator, chooses how many volatile appends survive, and starts its successor.
+   */
   void crash(SimProcess<S> by, String when) {
     int volatileAppends = by.handle().volatileAppends();
     int kept = free(volatileAppends + 1);
@@ -270,10 +278,7 @@ final class Run<S> {
   }
 
   /**
-   * The process stops just before an append, for longer than its lease, and continues when another
-   * has taken over: not knowing that, it appends. It does so while the sequence still fits, so that
-   * only the epoch can make the log refuse it. After the refusal nothing has changed, and the run
-   * would be the same as one in which the process had crashed: it is not played twice.
+   * Pauses a coordinator just before an append, while another acquires a newer epoch. The paused one then appends before its successor has written anything, so its sequence number is still valid and only fencing can reject it. From there the run would equal one with a crash at this point, so it is not explored further.
    */
   void pause(SimProcess<S> by, String when) {
     note(by.name(), "PAUSE", 0, () -> when);
@@ -281,7 +286,7 @@ final class Run<S> {
     by.kill();
     world.advance(OUTAGE);
     coordinator = new SimProcess<>(this, next);
-    isKnownFromHere = true;
+    isPruned = true;
   }
 
   private static String lost(int volatileAppends, int kept) {
@@ -301,44 +306,51 @@ final class Run<S> {
     coordinator.takeOver();
   }
 
-  /** Starts a new list of what may strike. */
-  void offerNothing() {
+  /**
+   * Clears the list of candidate faults for the next choice point.
+   */
+  void clearOffers() {
     offered[0] = 0;
     offers = 1;
   }
 
-  /** Adds a fault to the list, if it may strike in this run at all. */
+  /**
+   * Adds a candidate fault, if it is enabled and within the budget.
+   */
   void offer(Fault fault) {
     if (budget.allows(fault) && settings.faults().contains(fault)) {
       offered[offers++] = fault.code();
     }
   }
 
-  /** What strikes, of the list. */
-  @Nullable Fault struck() {
+  /**
+   * Chooses one of the candidate faults and charges it to the budget, or returns null for no fault.
+   */
+  @Nullable Fault injected() {
     int code = choices.fault(offered, offers);
     if (code == 0) {
       return null;
     }
     Fault fault = FAULTS[code - 1];
     budget.spend(fault);
-    tally.struck(fault);
+    tally.injected(fault);
     return fault;
   }
 
   private static final Fault[] FAULTS = Fault.values();
 
   /**
-   * Which of several calls is answered next. Once no fault can strike any more it is the first: the
-   * orders behind the last fault are those of the runs with one fault less.
+   * Chooses the call to deliver next. Once the fault budget is spent, it is always the first, because runs with fewer faults already explore the other orders.
    */
   private int order(int calls) {
     return budget.isSpent() ? choices.free(1) : choices.free(calls);
   }
 
-  /** One of so many ways, none of which is a fault. */
-  int free(int ways) {
-    return choices.free(ways);
+  /**
+   * Chooses among alternatives that are not faults.
+   */
+  int free(int alternatives) {
+    return choices.free(alternatives);
   }
 
   void countMove(TxId tx) {

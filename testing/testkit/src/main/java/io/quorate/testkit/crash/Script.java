@@ -9,8 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The choices of one run, as text: {@code v1:4=2,9=1} takes way 2 at point 4, way 1 at point 9 and
- * way 0, no fault, at all others. Immutable.
+ * The choices of one run, in the form of a replay string. {@code v1:4=2,9=1} selects alternative 2 at choice point 4, alternative 1 at point 9, and 0 (no fault) everywhere else. Immutable.
  */
 final class Script {
   private static final String VERSION = "v1:";
@@ -36,7 +35,8 @@ final class Script {
   }
 
   /**
-   * @throws IllegalArgumentException when the text is none
+   * Parses a replay string.
+   * @throws IllegalArgumentException if it is malformed
    */
   static Script parse(String text) {
     if (!text.matches("v1:([0-9]{1,6}=[0-9]{1,6}(,[0-9]{1,6}=[0-9]{1,6})*)?")) {
@@ -57,7 +57,9 @@ final class Script {
     return script.build();
   }
 
-  /** The same without one of its choices, for each of them: what a shorter one could look like. */
+  /**
+   * Returns the candidates for shrinking, each of which omits one choice.
+   */
   List<Script> shorter() {
     List<Script> shorter = new ArrayList<>();
     for (Integer at : codes.keySet()) {
@@ -68,7 +70,9 @@ final class Script {
     return shorter;
   }
 
-  /** Makes these choices. */
+  /**
+   * Returns the {@link Choices} that replay this script.
+   */
   Choices choices() {
     return new Choices() {
       @Override
@@ -105,7 +109,9 @@ final class Script {
     return codes.getOrDefault(at, 0);
   }
 
-  /** A choice names a way that its point does not have. */
+  /**
+   * Thrown when a script selects an alternative that its choice point does not have.
+   */
   static final class MisfitException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 

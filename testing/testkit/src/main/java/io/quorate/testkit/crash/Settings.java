@@ -9,21 +9,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What is run, apart from the protocol.
- *
- * @param inputs one transaction each, all at once
+ * The configuration of an exploration.
+ * @param inputs the input of each concurrent transaction
  * @param twoPhase whether TRY only reserves
- * @param faults those that may strike
- * @param limits how many of them in one run
- * @param runsMax how many runs at most
- * @param work what participants run
- * @param participants makes the participants of one run
- * @param inquiring whether participants ask in the end for the outcomes of transactions whose
- *     branches they still hold
- * @param logs makes the log of one run, given its wall clock
- * @param detectsCrashLoops whether the protocol records the calls of a transaction that has
- *     outlived two coordinators. Off by default, because the additional appends renumber the choice
- *     points of stored scripts
+ * @param faults the faults that may be injected
+ * @param limits the fault budget of each run
+ * @param runsMax the maximum number of runs
+ * @param work the code that participants run
+ * @param participants creates the participants of one run
+ * @param inquiring whether participants query the outcome of their remaining reservations at the end of a run
+ * @param logs creates the log of one run, given its wall clock
+ * @param detectsCrashLoops whether the protocol records the calls of a transaction that has outlived two coordinators. Off by default, because the additional appends renumber the choice points of stored scripts
  * @param values the values of signals and successful replies, by branch
  */
 record Settings(
@@ -39,16 +35,17 @@ record Settings(
     boolean detectsCrashLoops,
     Map<String, byte[]> values) {
 
-  /** The pause after which a participant that is still at work wants to be asked again. */
+  /**
+   * The polling delay that a participant requests while a call is in progress.
+   */
   static final Duration POLL = Duration.ofMillis(20);
 
   /**
-   * What happens at a participant when its rule lets a call through.
-   *
-   * @param performing whether the protocol's own code runs, or only its effect is counted
-   * @param guarded whether the participant's rule stands before the code
-   * @param reset before each run
-   * @param check when nothing moves any more
+   * The business logic of the participants.
+   * @param performing whether the protocol's own step code runs, instead of a stub
+   * @param guarded whether a barrier deduplicates calls before they reach the code
+   * @param reset runs before each run
+   * @param check runs at the end of each run
    */
   record Work(boolean performing, boolean guarded, Runnable reset, Runnable check) {
     static final Work COUNTED = new Work(false, true, () -> {}, () -> {});

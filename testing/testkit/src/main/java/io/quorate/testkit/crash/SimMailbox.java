@@ -180,7 +180,7 @@ final class SimMailbox<S> implements RuntimePort.Mailbox {
     for (Effect effect : transition.effects()) {
       isIdle &= !(effect instanceof Effect.Start);
       if (isIdle && effect instanceof Effect.WakeAt(Instant at) && at.equals(dueInLog)) {
-        isEvictionChosen = run.strikesPutAside();
+        isEvictionChosen = run.choosesEviction();
       }
     }
   }

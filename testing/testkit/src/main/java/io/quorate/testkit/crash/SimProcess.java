@@ -48,7 +48,7 @@ final class SimProcess<S> {
     this.run = run;
     this.handle = handle;
     try {
-      // The same name each time: waiting for a lease has no part in safety.
+      // Reusing the owner name avoids waiting for the lease, on which safety does not depend.
       this.epoch = handle.log().acquire("node", CONFIG.lease());
     } catch (EpochHeldException held) {
       throw new IllegalStateException(

@@ -15,11 +15,11 @@ final class Tally {
   private final SortedMap<String, Long> ends = new TreeMap<>();
   private long hash;
 
-  void struck(Fault fault) {
+  void injected(Fault fault) {
     faults[fault.code()]++;
   }
 
-  void struckAt(Fault fault, long where) {
+  void injectedAt(Fault fault, long where) {
     if (fault.kind() == Fault.Kind.CRASH) {
       crashPoints.add(where);
     }

@@ -24,11 +24,10 @@ final class TxFacts {
   private @Nullable End end;
 
   /**
-   * What is found in the log when nothing moves any more.
-   *
-   * @param head {@code null} where the log does not know the transaction
-   * @param outcome what a fresh reading of the log says; {@code null} likewise
-   * @param locks those it still holds
+   * The transaction's state in the log at the end of a run.
+   * @param head its head, or {@code null} if the log has no record of it
+   * @param outcome the outcome recovered from the log, or {@code null} if there is no record
+   * @param locks the locks that it still holds
    */
   record End(@Nullable TxHead head, @Nullable Outcome<byte[]> outcome, Set<String> locks) {
     boolean isEnded() {

@@ -1,6 +1,8 @@
 package io.quorate.testkit.crash;
 
-/** Ends a run at the moment an invariant does not hold. Carries no stack trace: the run is it. */
+/**
+ * Aborts a run when an invariant is violated. It has no stack trace, because the run's trace explains the failure.
+ */
 final class Violated extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimDisk implements Disk {
 
-  /** A change to the directory that is not durable yet; does nothing where it does not apply. */
+  /**
+   * A directory change that is not durable yet. It has no effect if the file it refers to is missing.
+   */
   @FunctionalInterface
   private interface NameChange {
     void apply(Map<String, SimFile> names);
@@ -183,7 +185,9 @@ public final class SimDisk implements Disk {
     return copy;
   }
 
-  /** A new name: the one change that holds on to a file. */
+  /**
+   * A file creation. It is the only change that references a file, so copying the disk has to remap it.
+   */
   private record Created(String name, SimFile file) implements NameChange {
     @Override
     public void apply(Map<String, SimFile> names) {
@@ -346,7 +350,9 @@ public final class SimDisk implements Disk {
     }
   }
 
-  /** Records the request and does to it what the plan says; returns if it is to happen. */
+  /**
+   * Records an operation and injects its planned fault. The caller completes the faults of writes and fsyncs.
+   */
   private Fault admit(Kind kind, String file, long offset, int bytes) throws IOException {
     Fault fault = decide(kind, file, offset, bytes);
     switch (fault) {
@@ -416,7 +422,9 @@ public final class SimDisk implements Disk {
       this.file = file;
     }
 
-    /** What the file is called now; what it was called if the name is gone. */
+    /**
+     * Returns the file's current name or, if it was deleted, the name under which it was opened.
+     */
     private String name() {
       lock.lock();
       try {

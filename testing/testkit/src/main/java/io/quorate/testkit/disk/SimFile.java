@@ -15,15 +15,17 @@ import java.util.TreeMap;
 final class SimFile {
   static final int SECTOR_BYTES = 512;
 
-  /** What a sector was between its durable content and now. */
-  private static final class Dirt {
+  /**
+   * The versions of a sector since it was last durable, and whether the next fsync writes it.
+   */
+  private static final class DirtySector {
     final List<byte[]> versions = new ArrayList<>();
-    boolean forcible;
+    boolean awaitsFsync;
   }
 
   private byte[] cached = new byte[0];
   private byte[] durable = new byte[0];
-  private final TreeMap<Integer, Dirt> dirt = new TreeMap<>();
+  private final TreeMap<Integer, DirtySector> dirty = new TreeMap<>();
 
   int size() {
     return cached.length;
@@ -52,27 +54,29 @@ final class SimFile {
     source.get(cached, start, length);
     int last = (start + length - 1) / SECTOR_BYTES;
     for (int sector = start / SECTOR_BYTES; sector <= last; sector++) {
-      Dirt made = dirt.computeIfAbsent(sector, any -> new Dirt());
-      made.versions.add(sector(cached, sector));
-      made.forcible = true;
+      DirtySector state = dirty.computeIfAbsent(sector, any -> new DirtySector());
+      state.versions.add(sector(cached, sector));
+      state.awaitsFsync = true;
     }
   }
 
   /** The sectors written since the last fsync become durable as they are now. */
   void force() {
     durable = Arrays.copyOf(durable, cached.length);
-    dirt.forEach(
-        (sector, made) -> {
-          if (made.forcible) {
+    dirty.forEach(
+        (sector, state) -> {
+          if (state.awaitsFsync) {
             put(durable, sector, sector(cached, sector));
           }
         });
-    dirt.values().removeIf(made -> made.forcible);
+    dirty.values().removeIf(state -> state.awaitsFsync);
   }
 
-  /** The sectors written since the last fsync count as clean, though they are not durable. */
+  /**
+   * Simulates a failed fsync on Linux, which marks dirty sectors clean without making them durable.
+   */
   void failForce() {
-    dirt.values().forEach(made -> made.forcible = false);
+    dirty.values().forEach(state -> state.awaitsFsync = false);
   }
 
   /** The file as a power loss may leave it. */
@@ -83,9 +87,9 @@ final class SimFile {
       size = choices.pick(2) == 0 ? size : cached.length;
     }
     byte[] bytes = Arrays.copyOf(durable, size);
-    dirt.forEach(
-        (sector, made) -> {
-          List<byte[]> options = distinct(sector(durable, sector), made.versions);
+    dirty.forEach(
+        (sector, state) -> {
+          List<byte[]> options = distinct(sector(durable, sector), state.versions);
           byte[] chosen = options.get(options.size() == 1 ? 0 : choices.pick(options.size()));
           put(bytes, sector, chosen);
         });
@@ -94,17 +98,19 @@ final class SimFile {
     return survivor;
   }
 
-  /** The same bytes in the same state of durability. */
+  /**
+   * Returns an independent copy, with the same dirty sectors.
+   */
   SimFile copy() {
     SimFile copy = new SimFile();
     copy.cached = cached.clone();
     copy.durable = durable.clone();
-    dirt.forEach(
-        (sector, made) -> {
-          Dirt same = new Dirt();
-          same.versions.addAll(made.versions);
-          same.forcible = made.forcible;
-          copy.dirt.put(sector, same);
+    dirty.forEach(
+        (sector, state) -> {
+          DirtySector same = new DirtySector();
+          same.versions.addAll(state.versions);
+          same.awaitsFsync = state.awaitsFsync;
+          copy.dirty.put(sector, same);
         });
     return copy;
   }
@@ -126,7 +132,9 @@ final class SimFile {
     return distinct;
   }
 
-  /** A sector's bytes, zeros behind the end. */
+  /**
+   * Returns a sector's bytes, padded with zeros beyond the end of the file.
+   */
   private static byte[] sector(byte[] bytes, int sector) {
     int from = Math.min(bytes.length, sector * SECTOR_BYTES);
     int to = Math.min(bytes.length, from + SECTOR_BYTES);

@@ -15,15 +15,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks files of histories against a register for each key ({@link HistoryReader}, {@link
- * Register}), and prints a verdict for each.
+ * A command-line tool that checks history files ({@link HistoryReader}) for linearizability against
+ * the {@link Register} model, and prints a verdict for each.
  *
  * <pre>
  *   FILE... [--html OUT]   OUT: a picture of the first violation
  * </pre>
  *
- * <p>Exit codes: 0 all are linearizable; 1 one is not; else 2 one cannot be read, or wrong usage;
- * else 3 of one it is not known, because a limit came first.
+ * <p>The exit code is the first that applies: 1 if a history is not linearizable, 2 for an
+ * unreadable file or invalid arguments, 3 if a search reached its limit, and otherwise 0.
  *
  * @hidden
  */
@@ -34,7 +34,9 @@ public final class CheckHistory {
   static final int BAD = 2;
   static final int UNDECIDED = 3;
 
-  /** Steps spent on making a violation smaller before it is shown. */
+  /**
+   * The step budget for shrinking a violation before it is printed.
+   */
   private static final long SHRINK_STEPS_MAX = 20_000_000;
 
   private static final int SHOWN_MAX = 20;

@@ -5,19 +5,23 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The configurations a search has been to. Of two that differ in the unknown operations they used,
- * the one that used fewer can do all that the other can, so only such are kept as no other one
- * dominates. Not thread-safe.
+ * Memoizes the configurations (search states) that have been visited. Not thread-safe.
+ * 
+ * <p>Of two configurations with the same {@link Key}, one dominates the other if it has used a subset of its unknown operations, because it then has at least the same continuations. Only undominated configurations are kept.
  */
 final class Configurations {
-  /** No bits. */
+  /**
+   * The empty bit set.
+   */
   static final long[] NONE = {};
 
   private final Map<Key, long[][]> visited = new HashMap<>();
   private long size;
   private long comparisons;
 
-  /** Which known operations are placed, and the state of the model behind them. */
+  /**
+   * The set of linearized operations with a known outcome, and the resulting state of the model.
+   */
   static final class Key {
     private final int base;
     private final long[] window;
@@ -46,7 +50,9 @@ final class Configurations {
     }
   }
 
-  /** How many are kept. */
+  /**
+   * Returns the number of stored configurations.
+   */
   long size() {
     return size;
   }
@@ -57,10 +63,9 @@ final class Configurations {
   }
 
   /**
-   * Keeps a configuration.
-   *
-   * @param used the unknown operations it used; kept, so not to be changed
-   * @return false if it, or one that can do more, was kept before
+   * Adds a configuration, and removes those that it dominates.
+   * @param used the bit set of unknown operations that it has used; must not be modified afterwards
+   * @return false if an equal or dominating configuration was already visited
    */
   boolean add(Key key, long[] used) {
     long[][] before = visited.get(key);

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Parts of a history of one partition that are linearizable if the whole is; so a part that is not
- * proves that the whole is not. {@link Linearizability#shrink} explains why. Not thread-safe.
+ * Derives smaller histories of one partition in ways that preserve linearizability, so that a violation in an excerpt proves a violation in the whole history. {@link Linearizability#shrink} explains each reduction. Not thread-safe.
  */
 final class Excerpts {
   private final Model<?> model;
@@ -19,18 +18,22 @@ final class Excerpts {
     this.model = model;
   }
 
-  /** The history as it stood then: what was called and had not returned is unknown. */
+  /**
+   * Returns the history up to a point in time. Operations in flight at that time get an unknown outcome.
+   */
   List<Operation> until(List<Operation> operations, long nanos) {
     List<Operation> part = new ArrayList<>();
     for (Operation each : operations) {
       if (each.startNanos() <= nanos) {
-        part.add(Lanes.end(each) > nanos ? forgotten(each) : each);
+        part.add(Lanes.end(each) > nanos ? withUnknownOutcome(each) : each);
       }
     }
     return part;
   }
 
-  /** Without these reads, and with these writes forgotten. */
+  /**
+   * Removes the given reads, and changes the outcome of the given writes to unknown.
+   */
   List<Operation> without(List<Operation> operations, Collection<Operation> some) {
     Set<Operation> out = Collections.newSetFromMap(new IdentityHashMap<>());
     out.addAll(some);
@@ -39,13 +42,15 @@ final class Excerpts {
       if (!out.contains(each)) {
         part.add(each);
       } else if (!model.isReadOnly(each)) {
-        part.add(forgotten(each));
+        part.add(withUnknownOutcome(each));
       }
     }
     return part;
   }
 
-  /** The writes at which the history can begin, by call. */
+  /**
+   * Returns the successful writes that depend on no other write, and at which an excerpt can therefore start.
+   */
   List<Operation> beginnings(List<Operation> operations) {
     List<Operation> writes = operations.stream().filter(each -> !model.isReadOnly(each)).toList();
     return writes.stream()
@@ -57,32 +62,33 @@ final class Excerpts {
   }
 
   /**
-   * The history from one of its {@link #beginnings} on: nothing that returned before it was called,
-   * and of what overlaps it only what may have taken effect later. In an order of the whole, all
-   * other known operations that are left stand behind it. So what stands before it can be left out,
-   * and it does the same.
+   * Returns the history from one of its {@link #beginnings} onwards. Earlier operations and concurrent reads are dropped, and concurrent writes get an unknown outcome.
+   * 
+   * <p>In any linearization of the whole history, all remaining known operations follow {@code beginning}. Its effect does not depend on the earlier state, so the suffix that starts with it linearizes the excerpt.
    */
   List<Operation> from(List<Operation> operations, Operation beginning) {
     List<Operation> part = new ArrayList<>();
-    // Of equal ones any will do, but only one.
+    // Compared by index, because a history may contain equal operations.
     int at = operations.indexOf(beginning);
     for (int i = 0; i < operations.size(); i++) {
       Operation each = operations.get(i);
       if (i == at || each.startNanos() > Lanes.end(beginning)) {
         part.add(each);
       } else if (Lanes.end(each) >= beginning.startNanos() && !model.isReadOnly(each)) {
-        part.add(forgotten(each));
+        part.add(withUnknownOutcome(each));
       }
     }
     return part;
   }
 
-  /** These as they were before they were forgotten: they allow no more than before. */
+  /**
+   * Restores the recorded outcomes. This only adds constraints, so a violation remains one.
+   */
   List<Operation> recorded(List<Operation> operations) {
     return operations.stream().map(each -> originals.getOrDefault(each, each)).toList();
   }
 
-  private Operation forgotten(Operation operation) {
+  private Operation withUnknownOutcome(Operation operation) {
     if (operation.isUnknown()) {
       return operation;
     }

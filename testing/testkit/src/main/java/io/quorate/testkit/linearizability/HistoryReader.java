@@ -109,7 +109,9 @@ public final class HistoryReader {
     }
   }
 
-  /** Cut before it is decoded, so that an error is in the line it names. */
+  /**
+   * Reads one line. Lines are split before decoding, so that malformed UTF-8 is reported with the right line number.
+   */
   private @Nullable String nextLine() throws IOException {
     line++;
     int b = in.read();

@@ -6,8 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one line that holds one JSON object of strings, numbers, booleans and nulls (RFC 8259),
- * each name once. Not thread-safe; for one line.
+ * Parses one line that contains a flat JSON object (RFC 8259) without duplicate names. Each instance is used once.
  */
 final class JsonLine {
   /** The longest number, in characters. */
@@ -24,7 +23,9 @@ final class JsonLine {
     this.text = text;
   }
 
-  /** What a line that cannot be read says of itself. Does not leave the package. */
+  /**
+   * A syntax error, to which {@link HistoryReader} adds the line number.
+   */
   static final class Unreadable extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -210,7 +211,9 @@ final class JsonLine {
     return new Unreadable(new Objection("column " + (at + 1), found, rule));
   }
 
-  /** Safe to print, and not too long. */
+  /**
+   * Escapes and truncates text for an error message.
+   */
   static String shown(String text) {
     boolean isLong = text.length() > SHOWN_CHARS_MAX;
     String json = Values.json(isLong ? text.substring(0, SHOWN_CHARS_MAX) : text);

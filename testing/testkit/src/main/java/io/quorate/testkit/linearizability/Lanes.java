@@ -7,7 +7,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Where on a picture operations are drawn. Made once, then only read. */
+/**
+ * The layout of a timeline diagram, with one swim lane per client. Immutable after construction.
+ */
 final class Lanes {
   static final int WIDTH = 1200;
   static final int RIGHT = WIDTH - 20;
@@ -34,7 +36,9 @@ final class Lanes {
     this.last = last;
   }
 
-  /** Lanes for {@code operations}, sorted by call: at least one. */
+  /**
+   * Lays out {@code operations}, which must be non-empty and sorted by invocation time.
+   */
   static Lanes of(List<Operation> operations) {
     long first = Long.MAX_VALUE;
     long last = Long.MIN_VALUE;
@@ -49,7 +53,9 @@ final class Lanes {
     return lanes;
   }
 
-  /** An operation goes to the first row of its client that is free at its call. */
+  /**
+   * Adds a client's lane, and puts each operation in the first row that is free when it is invoked.
+   */
   private void add(long client, List<Operation> operations) {
     lanes.add(new Lane(client, height));
     List<Long> freeFrom = new ArrayList<>();
@@ -90,7 +96,9 @@ final class Lanes {
     return LEFT + (int) Math.round(share * (RIGHT - 40 - LEFT));
   }
 
-  /** Times are shown since the first call drawn. */
+  /**
+   * Draws the time axis, relative to the first invocation shown.
+   */
   void axis(StringBuilder page) {
     page.append("<g class=\"axis\">\n");
     for (int i = 0; i <= TICKS; i++) {

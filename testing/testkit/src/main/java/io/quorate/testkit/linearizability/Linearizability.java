@@ -80,12 +80,13 @@ public final class Linearizability<S> {
     return new Linearizability<>(model, configurationsMax, stepsMax);
   }
 
-  /** The model. */
   Model<S> model() {
     return model;
   }
 
-  /** How many steps are spent on a partition at most. */
+  /**
+   * Returns the step limit per partition.
+   */
   long stepsMax() {
     return stepsMax;
   }

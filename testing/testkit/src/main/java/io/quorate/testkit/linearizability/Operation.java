@@ -73,7 +73,9 @@ public record Operation(
             });
   }
 
-  /** What is wrong with these together, whatever the operation is. */
+  /**
+   * Validates that the outcome, result and timestamps are consistent, independently of any model.
+   */
   static Optional<Objection> objection(
       Outcome outcome, @Nullable Object result, long startNanos, @Nullable Long endNanos) {
     if (endNanos == null && outcome != Outcome.UNKNOWN) {
@@ -94,13 +96,17 @@ public record Operation(
     return outcome == Outcome.UNKNOWN;
   }
 
-  /** The same call, had its client not learned what came of it: allows all that this one allows. */
+  /**
+   * Returns a copy with an unknown outcome, which permits every linearization that this operation does.
+   */
   Operation asUnknown() {
     return new Operation(
         client, key, op, argument, expected, null, Outcome.UNKNOWN, startNanos, null);
   }
 
-  /** As people write it: {@code put 5}, {@code get = 5}, {@code cas 5 → 6 = true}. */
+  /**
+   * Returns a short label, such as {@code put 5}, {@code get = 5} or {@code cas 5 → 6 = true}.
+   */
   String label() {
     StringBuilder label = new StringBuilder(op);
     if (expected != null || op.equals(Register.CAS)) {

@@ -6,15 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks one partition within a number of steps. Not thread-safe; for one use.
- *
- * <p>A tenth of the steps goes to a first search. Where it ends without an answer, another tenth
- * goes to short excerpts around the place at which it was stuck: if one of them is a violation, so
- * is the whole, and what happened long ago did not have to be unravelled. What is left goes to a
- * search of the whole.
+ * Checks one partition within a step budget. Each instance is used once, by one thread.
+ * 
+ * <p>An initial search gets a tenth of the budget. If it is inconclusive, another tenth is spent on short {@link Excerpts} around the point where it was stuck, which can prove a violation without backtracking through the earlier history. The remaining budget goes to a full search.
  */
 final class PartitionCheck<S> {
-  private static final int SHARE = 10;
+  private static final int BUDGET_DIVISOR = 10;
 
   private final Model<S> model;
   private final String partition;
@@ -29,7 +26,9 @@ final class PartitionCheck<S> {
     this.stepsMax = stepsMax;
   }
 
-  /** What it is. */
+  /**
+   * The verdict for the partition.
+   */
   sealed interface Result {
     /** Linearizable, in this order. */
     record Ordered(List<Operation> order) implements Result {}
@@ -37,7 +36,9 @@ final class PartitionCheck<S> {
     /** Not linearizable. */
     record Violated(Violation violation) implements Result {}
 
-    /** Not known. */
+    /**
+     * Undecided, because the search reached a limit.
+     */
     record Open(Verdict.Limit limit) implements Result {}
   }
 
@@ -48,8 +49,8 @@ final class PartitionCheck<S> {
 
   Result run(List<Operation> operations) {
     Timeline timeline = Timeline.of(model, operations);
-    Found found = search(timeline, Math.max(1, stepsMax / SHARE));
-    if (found instanceof Found.Nothing stuck) {
+    Found found = search(timeline, Math.max(1, stepsMax / BUDGET_DIVISOR));
+    if (found instanceof Found.LimitReached stuck) {
       Optional<Violation> near = violationNear(stuck, timeline.operations());
       if (near.isPresent()) {
         return new Result.Violated(near.get());
@@ -61,11 +62,13 @@ final class PartitionCheck<S> {
     return switch (found) {
       case Found.Order order -> new Result.Ordered(order.operations());
       case Found.NoOrder none -> new Result.Violated(violation(timeline, none));
-      case Found.Nothing nothing -> new Result.Open(nothing.limit());
+      case Found.LimitReached reached -> new Result.Open(reached.limit());
     };
   }
 
-  /** The violation that these are, if that is found by searching the whole. */
+  /**
+   * Searches the given operations directly, without excerpts, and returns the violation if it proves one.
+   */
   Optional<Violation> violation(List<Operation> operations) {
     return violation(operations, stepsMax);
   }
@@ -88,7 +91,7 @@ final class PartitionCheck<S> {
     return found;
   }
 
-  private Optional<Violation> violationNear(Found.Nothing stuck, List<Operation> operations) {
+  private Optional<Violation> violationNear(Found.LimitReached stuck, List<Operation> operations) {
     long end =
         stuck.longest().stream()
             .flatMap(prefix -> prefix.refused().stream())
@@ -98,7 +101,7 @@ final class PartitionCheck<S> {
     Excerpts excerpts = new Excerpts(model);
     List<Operation> before = excerpts.until(operations, end);
     List<Operation> writes = excerpts.beginnings(before);
-    long budget = Math.min(stepsMax, steps + stepsMax / SHARE);
+    long budget = Math.min(stepsMax, steps + stepsMax / BUDGET_DIVISOR);
     for (int back = 1; back <= writes.size() && steps < budget; back += Math.max(1, back / 2)) {
       List<Operation> part = excerpts.from(before, writes.get(writes.size() - back));
       Optional<Violation> found = violation(part, budget - steps);

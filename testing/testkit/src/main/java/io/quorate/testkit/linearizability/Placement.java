@@ -5,13 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Which operations of a timeline are placed, and in which order; the last is taken back first. Not
- * thread-safe.
- *
- * <p>An operation is known by its index, an unknown one by {@code -1 - index}. What is placed of
- * the known ones is everything before {@link #base}, and some of those between there and {@link
- * #top}: few, because they overlap the one at {@code base}.
- *
+ * The partial linearization of a search: a stack of the operations placed so far. Not thread-safe.
+ * 
+ * <p>An operation with a known outcome is identified by its index in the {@link Timeline}, and one with an unknown outcome by {@code -1 - index}. All known operations before {@link #base} are placed, and none after {@link #top}. The window between them is usually small, because its placed operations are concurrent with the one at {@code base}.
  * @param <S> the state of the model
  */
 final class Placement<S> {
@@ -68,18 +64,22 @@ final class Placement<S> {
     return base;
   }
 
-  /** The first known operation from {@code from} on that is not placed; their number if none. */
+  /**
+   * Returns the first unplaced known operation at or after {@code from}, or the number of known operations if there is none.
+   */
   int nextKnown(int from) {
     int word = from >> WORD_SHIFT;
     long free = ~placed[word] & (-1L << from);
     while (free == 0) {
       free = ~placed[++word];
     }
-    // The bit behind the last operation is never set, so that the loop ends.
+    // The bit after the last operation is never set, which terminates the loop above.
     return Math.min((word << WORD_SHIFT) + Long.numberOfTrailingZeros(free), timeline.known.length);
   }
 
-  /** Nothing that was called after this can be next: one that is not placed had returned. */
+  /**
+   * Returns the earliest return time of an unplaced known operation. By real-time order, no operation invoked after it can be placed next.
+   */
   long deadline() {
     long earliest = Long.MAX_VALUE;
     int i = base;
@@ -94,7 +94,9 @@ final class Placement<S> {
     return (used[unknown >> WORD_SHIFT] & (1L << unknown)) != 0;
   }
 
-  /** The unknown operation that was placed last of all; -1 if the last one placed is known. */
+  /**
+   * Returns the index of the last placed operation if its outcome is unknown, and otherwise -1.
+   */
   int lastUnknown() {
     return depth == 0 || order[depth - 1] >= 0 ? -1 : -1 - order[depth - 1];
   }
@@ -123,7 +125,9 @@ final class Placement<S> {
     state = next;
   }
 
-  /** Takes back what was placed last, until this many are left. */
+  /**
+   * Backtracks until {@code left} operations remain placed.
+   */
   void undoTo(int left) {
     while (depth > left) {
       depth--;
@@ -141,7 +145,9 @@ final class Placement<S> {
     }
   }
 
-  /** What is placed, in order. */
+  /**
+   * Returns the placed operations in order.
+   */
   List<Operation> operations() {
     List<Operation> operations = new ArrayList<>(depth);
     for (int i = 0; i < depth; i++) {
@@ -150,7 +156,9 @@ final class Placement<S> {
     return operations;
   }
 
-  /** Which known operations are placed, and the state. */
+  /**
+   * Returns the memoization key: the placed known operations and the model's state.
+   */
   Configurations.Key key() {
     long[] window =
         top < base
@@ -159,7 +167,9 @@ final class Placement<S> {
     return new Configurations.Key(base, window, state);
   }
 
-  /** Which unknown operations are placed. */
+  /**
+   * Returns the bit set of placed unknown operations.
+   */
   long[] used() {
     return used.length == 0 ? Configurations.NONE : used.clone();
   }

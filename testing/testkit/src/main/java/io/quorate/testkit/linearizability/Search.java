@@ -8,30 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Looks for an order of the operations of one partition, depth first, and remembers where it was.
- * Not thread-safe; for one use.
- *
- * <p>Wing and Gong's search with Lowe's memory of configurations: what is placed, and the state
- * behind it. It differs in how it treats the operations that make the search explode.
- *
- * <ol>
- *   <li>A read that fits is placed at once, and nothing else is tried in its place: in any order
- *       that places it later it can be moved here, where it changes nothing either.
- *   <li>Unknown operations are tried last, and of those that do the same the one called first: in
- *       an order that uses the later one alone, or before the earlier one, they can be swapped.
- *   <li>An unknown operation is placed only if it changes the state, and only in front of one that
- *       may depend on it: else it can be left out.
- *   <li>A configuration is given up if one was seen with the same known operations and state that
- *       used no other unknown operations: that one can do all that this one can.
- * </ol>
- *
- * <p>Nothing is lost by this. Suppose that the search ends without an order although one exists.
- * Then some configurations it was at, the first for example, can be completed; take one that takes
- * the fewest further operations. By 1 to 3 its completion can be chosen so that its first operation
- * is one that was tried, here or, for an operation that does not depend on the unknown one placed
- * last, at the configuration before that one, which needs no more operations than this. What it led
- * to was looked at, or given up for one looked at that by 4 needs no more. Either needs fewer
- * operations, against the choice.
+ * A depth-first search for a linearization of one partition. Each instance is used once, by one thread.
+ * 
+ * <p>This is Wing and Gong's algorithm with Lowe's memoization of configurations, each of which is a set of placed operations and the resulting state. Operations are called known or unknown according to their outcome. Four pruning rules limit the state explosion: <ol> <li>A read that the current state accepts is placed immediately, without trying alternatives. It changes no state, so any linearization that places it later stays valid if it is moved here. <li>Unknown operations are tried last, and identical ones in invocation order. A linearization that uses the later one first, or alone, stays valid if the two are swapped. <li>An unknown operation is placed only if it changes the state and the next operation may depend on it. Otherwise it can be omitted. <li>A configuration is skipped if a visited one dominates it, by having the same known operations and state and a subset of its unknown operations. </ol>
+ * 
+ * <p>The pruning never causes a false violation. Suppose that the search fails although a linearization exists. Among the visited configurations that can be completed, which include the initial one, take one with the shortest completion. By rules 1 to 3, the completion can be chosen to start with an operation that the search tried, either there or, if it does not depend on a preceding unknown operation, at the parent configuration, whose completion is no longer. The resulting configuration was visited, or by rule 4 is dominated by a visited one. Either has a shorter completion, which is a contradiction.
  */
 final class Search<S> {
   /** How many of the longest orders are kept. */
@@ -46,20 +27,26 @@ final class Search<S> {
   private final Deque<Node> nodes = new ArrayDeque<>();
   private final List<Prefix> longest = new ArrayList<>();
   private int longestKnown = -1;
-  private long asked;
+  private long evaluations;
 
-  /** A configuration on the way to the present one. */
+  /**
+   * A configuration on the current search path.
+   */
   private static final class Node {
     /** How many operations are placed. */
     final int depth;
 
-    /** What was called after this cannot be next. */
+    /**
+     * Operations invoked after this time cannot be placed next.
+     */
     final long deadline;
 
     /** The unknown operation on which the next one must depend; -1 if on none. */
     final int restrictedBy;
 
-    /** The next operation to try: a known one, or behind all of them an unknown one. */
+    /**
+     * The index of the next candidate, counting known operations first and then unknown ones.
+     */
     int cursor;
 
     Node(int depth, long deadline, int restrictedBy, int cursor) {
@@ -70,16 +57,22 @@ final class Search<S> {
     }
   }
 
-  /** What a search found. */
+  /**
+   * The result of a search.
+   */
   sealed interface Found {
     /** An order of all known operations. */
     record Order(List<Operation> operations) implements Found {}
 
-    /** That there is none. */
+    /**
+     * No linearization exists.
+     */
     record NoOrder(List<Prefix> longest) implements Found {}
 
-    /** Nothing, before a limit. */
-    record Nothing(Limit limit, List<Prefix> longest) implements Found {}
+    /**
+     * The search reached a limit before it could decide.
+     */
+    record LimitReached(Limit limit, List<Prefix> longest) implements Found {}
   }
 
   Search(Model<S> model, Timeline timeline, int configurationsMax, long stepsMax) {
@@ -92,7 +85,7 @@ final class Search<S> {
 
   /** The work done so far. */
   long steps() {
-    return asked + visited.comparisons();
+    return evaluations + visited.comparisons();
   }
 
   Found run() {
@@ -100,17 +93,17 @@ final class Search<S> {
     enter();
     while (!placement.isComplete()) {
       if (steps() > stepsMax) {
-        return new Found.Nothing(Limit.STEPS, longest);
+        return new Found.LimitReached(Limit.STEPS, longest);
       }
       if (visited.size() > configurationsMax) {
-        return new Found.Nothing(Limit.CONFIGURATIONS, longest);
+        return new Found.LimitReached(Limit.CONFIGURATIONS, longest);
       }
       Node node = nodes.peek();
       if (node == null) {
         return new Found.NoOrder(longest);
       }
       if (!placeNext(node)) {
-        remember(node);
+        recordDeadEnd(node);
         nodes.pop();
         placement.undoTo(nodes.isEmpty() ? 0 : nodes.element().depth);
       } else {
@@ -123,7 +116,9 @@ final class Search<S> {
     return new Found.Order(placement.operations());
   }
 
-  /** Places every read that fits, with those that fit once the first ones are placed. */
+  /**
+   * Places all eligible reads that the state accepts, including those that become eligible as a result.
+   */
   private void placeReads() {
     boolean placed = true;
     while (placed) {
@@ -143,7 +138,9 @@ final class Search<S> {
     }
   }
 
-  /** Makes the present configuration a node, unless there is nothing to be found behind it. */
+  /**
+   * Pushes the current configuration on the search path, or returns false if it is pruned.
+   */
   private boolean enter() {
     Node node =
         new Node(
@@ -162,7 +159,9 @@ final class Search<S> {
     return true;
   }
 
-  /** Places the next operation there is to try at a node; false if none is left. */
+  /**
+   * Places the node's next candidate operation, or returns false if none is left.
+   */
   private boolean placeNext(Node node) {
     int known = timeline.known.length;
     while (node.cursor < known) {
@@ -171,7 +170,7 @@ final class Search<S> {
         node.cursor = known;
       } else {
         node.cursor = i + 1;
-        // Reads that fit are placed already.
+        // Acceptable reads were already placed by placeReads.
         if (!timeline.isReadOnly[i] && isAllowed(node, timeline.known[i])) {
           Optional<S> next = step(timeline.known[i]);
           if (next.isPresent()) {
@@ -209,12 +208,14 @@ final class Search<S> {
   }
 
   private Optional<S> step(Operation operation) {
-    asked++;
+    evaluations++;
     return model.step(placement.state(), operation);
   }
 
-  /** Keeps the order that ends here if none is longer. */
-  private void remember(Node node) {
+  /**
+   * Records this dead end for the violation report, if it is among the longest.
+   */
+  private void recordDeadEnd(Node node) {
     placement.undoTo(node.depth);
     int known = placement.knownPlaced();
     if (known < longestKnown || (known == longestKnown && longest.size() == LONGEST_MAX)) {

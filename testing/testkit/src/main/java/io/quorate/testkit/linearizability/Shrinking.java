@@ -8,21 +8,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a violation smaller by {@link Excerpts}. For one use.
- *
- * <p>The beginning is cut at a write that hides what was before, the end where the violation is
- * complete; then ever smaller runs of operations are kept alone or left out (ddmin: Zeller,
- * Hildebrandt, <i>Simplifying and isolating failure-inducing input</i>, 2002), first of reads, then
- * of writes.
+ * Shrinks a violation using {@link Excerpts}. Each instance is used once.
+ * 
+ * <p>It first trims the history to start at a write that overwrites all earlier state, and to end as soon as the violation is evident. It then applies delta debugging to the reads and then to the writes (ddmin: Zeller, Hildebrandt, <i>Simplifying and isolating failure-inducing input</i>, 2002).
  */
 final class Shrinking<S> {
   /** How many smaller histories are tried. */
   private static final int CHECKS_MAX = 1_000;
 
-  /** How many steps are spent on one that may be smaller, for each of the given violation. */
+  /**
+   * The step budget for a candidate, as a multiple of the steps that found the original violation.
+   */
   private static final long EFFORT = 10;
 
-  private static final long SHARE = 10;
+  private static final long BUDGET_DIVISOR = 10;
 
   private final Linearizability<S> linearizability;
   private final Model<S> model;
@@ -30,9 +29,11 @@ final class Shrinking<S> {
   private final Excerpts excerpts;
   private int checks;
   private long steps;
-  private List<Operation> left;
+  private List<Operation> remaining;
 
-  /** Hides what was cut before it, so it stays. */
+  /**
+   * The write at which the history was trimmed. It masks the removed operations, so it must be kept.
+   */
   private @Nullable Operation beginning;
 
   Shrinking(Linearizability<S> linearizability, Violation given) {
@@ -40,7 +41,7 @@ final class Shrinking<S> {
     this.model = linearizability.model();
     this.given = given;
     this.excerpts = new Excerpts(model);
-    this.left = given.operations();
+    this.remaining = given.operations();
   }
 
   Violation run() {
@@ -51,18 +52,20 @@ final class Shrinking<S> {
     cutBeginning();
     leaveOut(each -> !model.isReadOnly(each));
     leaveOut(each -> true);
-    List<Operation> recorded = excerpts.recorded(left);
+    List<Operation> recorded = excerpts.recorded(remaining);
     return recorded.size() < given.operations().size()
             && linearizability.check(new History(recorded)) instanceof Violation smaller
         ? smaller
         : given;
   }
 
-  /** Ends with the first return of an operation by which it is a violation. */
+  /**
+   * Trims the history to its shortest violating prefix, by binary search over return times.
+   */
   private void cutEnd() {
     long begun = beginning == null ? Long.MIN_VALUE : Lanes.end(beginning);
     long[] ends =
-        left.stream()
+        remaining.stream()
             .filter(each -> !each.isUnknown())
             .mapToLong(Lanes::end)
             .filter(end -> end >= begun)
@@ -73,21 +76,23 @@ final class Shrinking<S> {
     int high = ends.length - 1;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (violation(excerpts.until(left, ends[middle])).isPresent()) {
+      if (violation(excerpts.until(remaining, ends[middle])).isPresent()) {
         high = middle;
       } else {
         low = middle + 1;
       }
     }
-    take(excerpts.until(left, ends[high]));
+    adoptIfSmaller(excerpts.until(remaining, ends[high]));
   }
 
-  /** Begins at the latest write at which it can, looking back ever farther. */
+  /**
+   * Trims the history to start at a late write, stepping back exponentially until the violation remains.
+   */
   private void cutBeginning() {
-    List<Operation> writes = excerpts.beginnings(left);
+    List<Operation> writes = excerpts.beginnings(remaining);
     for (int back = 1; back <= writes.size(); back += Math.max(1, back / 2)) {
       Operation write = writes.get(writes.size() - back);
-      if (take(excerpts.from(left, write))) {
+      if (adoptIfSmaller(excerpts.from(remaining, write))) {
         beginning = write;
         return;
       }
@@ -96,30 +101,32 @@ final class Shrinking<S> {
 
   private void leaveOut(Predicate<Operation> kind) {
     boolean shorter;
-    int chunk = (int) left.stream().filter(kind).count();
+    int chunk = (int) remaining.stream().filter(kind).count();
     do {
       chunk = Math.max(1, (chunk + 1) / 2);
       shorter = false;
       List<Operation> ofKind =
-          left.stream().filter(kind).filter(each -> !each.equals(beginning)).toList();
+          remaining.stream().filter(kind).filter(each -> !each.equals(beginning)).toList();
       for (int at = 0; at < ofKind.size(); at += chunk) {
         int end = Math.min(ofKind.size(), at + chunk);
         List<Operation> others = new ArrayList<>(ofKind.subList(0, at));
         others.addAll(ofKind.subList(end, ofKind.size()));
         shorter |=
-            take(excerpts.without(left, others))
-                || take(excerpts.without(left, ofKind.subList(at, end)));
+            adoptIfSmaller(excerpts.without(remaining, others))
+                || adoptIfSmaller(excerpts.without(remaining, ofKind.subList(at, end)));
       }
     } while (chunk > 1 || shorter);
   }
 
-  /** Continues with these, if they are fewer and a violation. */
-  private boolean take(List<Operation> operations) {
+  /**
+   * Adopts a candidate if it is smaller and still a violation.
+   */
+  private boolean adoptIfSmaller(List<Operation> operations) {
     Optional<Violation> found = violation(operations);
-    if (found.isEmpty() || found.get().operations().size() >= left.size()) {
+    if (found.isEmpty() || found.get().operations().size() >= remaining.size()) {
       return false;
     }
-    left = found.get().operations();
+    remaining = found.get().operations();
     return true;
   }
 
@@ -129,8 +136,8 @@ final class Shrinking<S> {
       return Optional.empty();
     }
     checks++;
-    // A share of what is left, so that one hard part does not take it all.
-    long stepsMax = Math.min(1 + stepsLeft / SHARE, EFFORT * (given.steps() + operations.size()));
+    // Limited to a fraction of the remaining budget, so that one hard candidate cannot exhaust it.
+    long stepsMax = Math.min(1 + stepsLeft / BUDGET_DIVISOR, EFFORT * (given.steps() + operations.size()));
     PartitionCheck<S> check = linearizability.stepsMax(stepsMax).partition(given.partition());
     Optional<Violation> found = check.violation(operations);
     steps += check.steps();

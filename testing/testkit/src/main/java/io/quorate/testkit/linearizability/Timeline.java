@@ -9,40 +9,54 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of one partition by the time they were called: those that are known, each with its
- * end, and those that are unknown and could matter. Not changed once made.
- *
- * <p>Left out are failed operations, unknown ones that only read, and unknown ones that no
- * operation which ended after their call may depend on ({@link Model#mayDependOn}).
+ * The operations of one partition, sorted by invocation time and split by whether their outcome is known. Immutable after construction.
+ * 
+ * <p>Operations that cannot affect the verdict are omitted: failed ones, reads with an unknown outcome, and unknown writes on which no later or concurrent operation may depend ({@link Model#mayDependOn}).
  */
 final class Timeline {
-  private static final Comparator<Operation> BY_CALL =
+  private static final Comparator<Operation> BY_INVOCATION =
       Comparator.comparingLong(Operation::startNanos)
           .thenComparingLong(each -> each.endNanos() == null ? Long.MAX_VALUE : each.endNanos())
           .thenComparing(Operation::toString);
 
-  /** Operations with a known outcome, by call. */
+  /**
+   * The operations with a known outcome.
+   */
   final Operation[] known;
 
-  /** When each known one was called, ascending. */
+  /**
+   * The invocation time of each known operation, ascending.
+   */
   final long[] knownStart;
 
-  /** When each known one returned. */
+  /**
+   * The return time of each known operation.
+   */
   final long[] knownEnd;
 
-  /** Whether each known one only reads. */
+  /**
+   * Whether each known operation is read-only.
+   */
   final boolean[] isReadOnly;
 
-  /** Operations of unknown outcome, by call. */
+  /**
+   * The operations with an unknown outcome.
+   */
   final Operation[] unknown;
 
-  /** When each unknown one was called, ascending. */
+  /**
+   * The invocation time of each unknown operation, ascending.
+   */
   final long[] unknownStart;
 
-  /** The last known operation that may, through others or not, depend on each unknown one. */
+  /**
+   * For each unknown operation, the last known one that may depend on it, directly or transitively.
+   */
   final int[] neededUntil;
 
-  /** The unknown operation called last before this one that does the same; -1 if none. */
+  /**
+   * For each unknown operation, the previous one with the same name and arguments, or -1.
+   */
   final int[] twin;
 
   private Timeline(
@@ -75,8 +89,8 @@ final class Timeline {
         }
       }
     }
-    known.sort(BY_CALL);
-    unknown.sort(BY_CALL);
+    known.sort(BY_INVOCATION);
+    unknown.sort(BY_INVOCATION);
     int[] needed = neededUntil(model, known, unknown);
     List<Operation> kept = new ArrayList<>();
     int[] keptNeeded = new int[unknown.size()];
@@ -132,11 +146,13 @@ final class Timeline {
     return end == null ? Long.MAX_VALUE : end;
   }
 
-  /** All that is in it, by call. */
+  /**
+   * Returns all retained operations, sorted by invocation time.
+   */
   List<Operation> operations() {
     List<Operation> all = new ArrayList<>(Arrays.asList(known));
     all.addAll(Arrays.asList(unknown));
-    all.sort(BY_CALL);
+    all.sort(BY_INVOCATION);
     return all;
   }
 }

@@ -5,13 +5,13 @@ import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of a history: text, numbers, booleans and nothing. Each has one representation, so
- * that {@code equals} means equal: an integer of 64 bits is a {@link Long}, any other number a
- * {@link BigDecimal} without trailing zeros; 1, 1.0 and 10e-1 are the same.
+ * Normalizes and formats the values in a history: strings, numbers, booleans and null. A number that fits a 64-bit integer becomes a {@link Long}, and any other a {@link BigDecimal} without trailing zeros, so 1, 1.0 and 10e-1 are equal.
  */
 final class Values {
 
-  /** How many decimal places a number may be shifted either way. */
+  /**
+   * The maximum absolute scale of a decimal number.
+   */
   static final int SCALE_MAX = 10_000;
 
   /** How many digits a 64-bit integer has at most. */
@@ -23,9 +23,8 @@ final class Values {
   private Values() {}
 
   /**
-   * The one representation of {@code value}.
-   *
-   * @throws IllegalArgumentException if it is none of the four kinds
+   * Returns the canonical representation of {@code value}.
+   * @throws IllegalArgumentException if it is not a string, a finite number, a boolean or null
    */
   static @Nullable Object canonical(String field, @Nullable Object value) {
     return switch (value) {
@@ -74,7 +73,9 @@ final class Values {
     return value instanceof String text ? quoted(text) : String.valueOf(value);
   }
 
-  /** As JSON, cut where it is long, for people. */
+  /**
+   * Formats a value as JSON for display, and truncates long strings.
+   */
   static String shown(@Nullable Object value) {
     if (value instanceof String text && text.length() > SHOWN_CHARS_MAX) {
       int end = SHOWN_CHARS_MAX;

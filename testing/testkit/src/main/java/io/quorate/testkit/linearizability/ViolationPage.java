@@ -55,7 +55,9 @@ public final class ViolationPage {
     return new ViolationPage(violation).render(title);
   }
 
-  /** What could be next, most of the last placed, what was called last before; by call. */
+  /**
+   * Selects the operations to draw, in order of priority: the rejected candidates, the most recently placed operations, and nearby unplaced ones. The result is in invocation order.
+   */
   private List<Operation> neighbourhood() {
     Set<Operation> chosen = identitySet();
     add(chosen, refused, BARS_MAX);
@@ -81,7 +83,9 @@ public final class ViolationPage {
     }
   }
 
-  /** Two calls may be equal in all fields. */
+  /**
+   * Compares by identity, because two distinct operations may be equal in all fields.
+   */
   private static Set<Operation> identitySet() {
     return Collections.newSetFromMap(new IdentityHashMap<>());
   }
@@ -174,7 +178,9 @@ public final class ViolationPage {
         .append("</text></g>\n");
   }
 
-  /** Each point is as early as its call and the points before it allow. */
+  /**
+   * Draws each linearization point as early as its invocation and the preceding points allow.
+   */
   private void points(Lanes lanes) {
     long time = Long.MIN_VALUE;
     Set<Operation> visible = identitySet();
@@ -184,7 +190,7 @@ public final class ViolationPage {
       Operation each = prefix.order().get(i);
       time = Math.max(time, each.startNanos());
       if (visible.contains(each)) {
-        // Points of one moment stand side by side, in their order.
+        // Simultaneous points are drawn side by side, in order.
         int x = Math.max(lanes.x(time), Math.min(lastX + Lanes.POINT, lanes.x(Lanes.end(each))));
         lastX = x;
         page.append(
@@ -209,7 +215,9 @@ public final class ViolationPage {
     return text.substring(0, end) + "…";
   }
 
-  /** Text that cannot be taken for markup, in an element or in a quoted attribute. */
+  /**
+   * Escapes text for an HTML element or a quoted attribute.
+   */
   static String escaped(String text) {
     StringBuilder escaped = new StringBuilder(text.length());
     for (int i = 0; i < text.length(); i++) {

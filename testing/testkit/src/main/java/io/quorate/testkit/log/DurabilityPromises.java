@@ -25,7 +25,9 @@ import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** What survives, what may be lost, and the log's own time. */
+/**
+ * Contract tests for durability and for the log's monotonic clock. A {@code FORCED} record is durable when its append returns; a {@code LAZY} one may be lost in a crash.
+ */
 interface DurabilityPromises extends LogPromises {
 
   @Test
@@ -41,6 +43,9 @@ interface DurabilityPromises extends LogPromises {
     assertThat(log().head(tx("durable"))).contains(head);
   }
 
+  /**
+   * A forced append also makes all earlier lazy appends durable, even those of other transactions.
+   */
   @Test
   default void a_forced_record_takes_all_that_was_appended_before_with_it() throws Exception {
     Epoch epoch = acquire();
@@ -102,6 +107,9 @@ interface DurabilityPromises extends LogPromises {
     assertThat(reopen().read(tx("lazy"))).isEqualTo(all);
   }
 
+  /**
+   * Any record that a query has returned survives a crash.
+   */
   @Test
   default void what_was_shown_is_never_lost() throws Exception {
     TxId tx = tx("shown");
@@ -120,15 +128,18 @@ interface DurabilityPromises extends LogPromises {
     }
   }
 
+  /**
+   * A lazy record is eventually flushed without any further append.
+   */
   @Test
   default void a_lazy_record_alone_becomes_visible_by_itself() throws Exception {
     Epoch epoch = acquire();
     TxId tx = tx("alone");
     log().append(epoch, List.of(begin(tx)));
     log().append(epoch, List.of(lazy(end(tx, 1))));
-    long patience = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+    long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
     while (log().head(tx).orElseThrow().status() != Status.ENDED) {
-      assertThat(System.nanoTime()).as("not flushed in 30 s").isLessThan(patience);
+      assertThat(System.nanoTime()).as("not flushed in 30 s").isLessThan(deadline);
       home().advance(Duration.ofMillis(10));
     }
   }

@@ -18,7 +18,9 @@ import io.quorate.core.tx.log.LogRecord.Kind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Locks: taken with a record, held to the end of their transaction. */
+/**
+ * Contract tests for locks, which are acquired atomically with a record and held until the transaction ends.
+ */
 interface LockPromises extends LogPromises {
 
   @Test

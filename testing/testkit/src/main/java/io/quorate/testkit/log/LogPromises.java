@@ -7,7 +7,9 @@ import java.time.Duration;
 /** Shared by the groups of contract tests: the log under test and the ways to open it again. */
 interface LogPromises {
 
-  /** The lease most tests acquire with: long enough never to run out by itself. */
+  /**
+   * The lease duration for most tests, long enough to expire only if the test advances the clock.
+   */
   Duration LEASE = Duration.ofMinutes(10);
 
   LogHome home();
@@ -27,7 +29,9 @@ interface LogPromises {
   /** How many appends the tests of contention make. */
   int contendedAppends();
 
-  /** A new epoch of the log that is open now, held by this test's usual owner. */
+  /**
+   * Acquires a new epoch of the current log for the default owner.
+   */
   default Epoch acquire() {
     return acquire("node-1");
   }

@@ -30,7 +30,9 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Records of a transaction: what is read back, and the compare-and-set on the sequence. */
+/**
+ * Contract tests for appending and reading records, including the compare-and-set on sequence numbers.
+ */
 interface SequencePromises extends LogPromises {
 
   @Test
@@ -142,6 +144,9 @@ interface SequencePromises extends LogPromises {
     assertRefused(newer, List.of(step(tx, 2)));
   }
 
+  /**
+   * An append must consist of consecutive records of one transaction.
+   */
   @Test
   default void an_append_that_is_no_sequence_of_one_transaction_is_a_callers_error()
       throws Exception {

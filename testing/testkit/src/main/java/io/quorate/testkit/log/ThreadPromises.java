@@ -33,7 +33,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/** Many threads at once, and interrupts. */
+/**
+ * Contract tests for concurrent use and for interrupts.
+ */
 interface ThreadPromises extends LogPromises {
 
   @Test
@@ -116,10 +118,10 @@ interface ThreadPromises extends LogPromises {
           () -> {
             for (int i = 0; i < each; i++) {
               TxId tx = tx("many-" + mine + "-" + i);
-              log().append(epoch, List.of(own(begin(tx))));
-              log().append(epoch, List.of(lazy(own(step(tx, 1))), lazy(own(step(tx, 2)))));
-              log().append(epoch, List.of(own(step(tx, 3))));
-              log().append(epoch, List.of(lazy(own(end(tx, 4)))));
+              log().append(epoch, List.of(withUniqueBody(begin(tx))));
+              log().append(epoch, List.of(lazy(withUniqueBody(step(tx, 1))), lazy(withUniqueBody(step(tx, 2)))));
+              log().append(epoch, List.of(withUniqueBody(step(tx, 3))));
+              log().append(epoch, List.of(lazy(withUniqueBody(end(tx, 4)))));
             }
             return null;
           });
@@ -130,7 +132,7 @@ interface ThreadPromises extends LogPromises {
       for (int i = 0; i < each; i++) {
         TxId tx = tx("many-" + thread + "-" + i);
         List<LogRecord> read = log().read(tx);
-        assertThat(read).hasSizeBetween(4, 5).allMatch(r -> r.equals(forced(r, own(r))));
+        assertThat(read).hasSizeBetween(4, 5).allMatch(r -> r.equals(forced(r, withUniqueBody(r))));
       }
     }
   }
@@ -149,7 +151,8 @@ interface ThreadPromises extends LogPromises {
             assertThat(seq % 5).isZero();
             assertThat(read % 5).isEqualTo(1);
             assertThat(read).isGreaterThan(seq);
-            // A log that need not block here would keep the writer off the CPU.
+            // Without a pause, readers of a non-blocking log would starve the writer's virtual
+            // thread.
             LockSupport.parkNanos(10_000);
           }
           return null;
@@ -170,6 +173,9 @@ interface ThreadPromises extends LogPromises {
     onVirtualThreads(List.of(reader, reader, writer));
   }
 
+  /**
+   * Under concurrent takeovers, no record of an older epoch follows a record of a newer one.
+   */
   @Test
   default void while_epochs_change_hands_no_older_one_writes_behind_a_newer() throws Exception {
     TxId tx = tx("handed-over");
@@ -180,7 +186,7 @@ interface ThreadPromises extends LogPromises {
         () -> {
           for (int i = 0; i < 10; i++) {
             Epoch mine = log().acquire("node-1", LEASE);
-            // All have acquired before anyone writes, however quick the log is.
+            // All three acquire before any of them writes, so that some are certain to be fenced.
             acquired.await(60, SECONDS);
             try {
               for (int n = 0; n < 20; n++) {
@@ -194,7 +200,7 @@ interface ThreadPromises extends LogPromises {
             } catch (FencedException newer) {
               fenced.incrementAndGet();
             } catch (SequenceConflictException raced) {
-              // Another epoch, newer or older, was quicker: both orders are fine.
+              // Another coordinator appended first, which is allowed whichever epoch is newer.
               assertThat(raced).hasMessageContaining(tx.value());
             }
           }
@@ -242,8 +248,10 @@ interface ThreadPromises extends LogPromises {
     }
   }
 
-  /** A body that only this record has. */
-  private static LogRecord own(LogRecord r) {
+  /**
+   * Returns a copy of the record with a unique body.
+   */
+  private static LogRecord withUniqueBody(LogRecord r) {
     return body(r, (r.tx() + "#" + r.seq()).getBytes(US_ASCII));
   }
 

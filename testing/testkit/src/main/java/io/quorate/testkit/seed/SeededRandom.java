@@ -41,7 +41,7 @@ public final class SeededRandom {
     if (bound < 1) {
       throw new IllegalArgumentException("bound: " + bound + " (expected: >= 1)");
     }
-    // The largest multiple of bound within 31 bits: what lies above it would favour small numbers.
+    // Rejection sampling: values beyond the largest multiple of bound would cause modulo bias.
     int fair = Integer.MAX_VALUE - Integer.MAX_VALUE % bound;
     int drawn;
     do {

@@ -30,7 +30,9 @@ public final class Seeds {
   /** The system property that overrides the number of seeds for every property. */
   public static final String SEEDS_PROPERTY = "quorate.seeds";
 
-  /** A bound on how often a failing list of events is run again to make it shorter. */
+  /**
+   * The maximum number of attempts to shrink a failing list of events.
+   */
   private static final int SHRINKS_MAX = 2_000;
 
   private Seeds() {}
@@ -118,7 +120,9 @@ public final class Seeds {
     return text.toString();
   }
 
-  /** Leaves out ever smaller runs of events (Zeller's ddmin, without its complements). */
+  /**
+   * Removes progressively smaller chunks of events, in a simplified form of delta debugging (ddmin).
+   */
   private static <T> List<T> shrink(List<T> events, EventsProperty<T> property) {
     List<T> left = events;
     int tries = 0;

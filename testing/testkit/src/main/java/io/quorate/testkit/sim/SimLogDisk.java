@@ -35,7 +35,9 @@ final class SimLogDisk {
   /** One append that is not durable yet. */
   private record Pending(Chain chain, int size) {}
 
-  /** A record with what the log adds to it. */
+  /**
+   * A record with the epoch and timestamp of its append.
+   */
   private record Entry(LogRecord record, long epoch, Instant at) {}
 
   private record Lease(SimTransactionLog log, Epoch epoch, Duration length, Instant until) {}
@@ -60,7 +62,9 @@ final class SimLogDisk {
     return newest;
   }
 
-  /** The owner that has to be waited for, and for how long; {@code null} where there is none. */
+  /**
+   * Returns the other owner that holds the lease and its remaining time, or {@code null} if there is none.
+   */
   Map.@Nullable Entry<String, Duration> holder(String asking, Instant now) {
     Lease held = lease;
     if (held == null || held.epoch().owner().equals(asking) || !now.isBefore(held.until())) {
@@ -69,7 +73,9 @@ final class SimLogDisk {
     return Map.entry(held.epoch().owner(), Duration.between(now, held.until()));
   }
 
-  /** Acquiring is itself written durably; what another writer had not written by then is lost. */
+  /**
+   * Durably starts a new epoch. This flushes the caller's pending appends, or discards those of another process.
+   */
   Epoch acquire(SimTransactionLog log, String owner, Duration length, Instant now) {
     if (writer == log) {
       persist(pending.size());
@@ -162,7 +168,9 @@ final class SimLogDisk {
     written.clear();
   }
 
-  /** Loses all that is not durable. */
+  /**
+   * Discards all appends that are not durable.
+   */
   void lose() {
     if (pending.isEmpty()) {
       return;
@@ -199,7 +207,7 @@ final class SimLogDisk {
   }
 
   /**
-   * The heads of all transactions, in no order; with {@code all}, as of what is not durable too.
+   * Returns the heads of all transactions, unordered. With {@code all}, they include pending appends.
    */
   List<TxHead> heads(boolean all) {
     List<TxHead> heads = new ArrayList<>(chains.size());

@@ -249,12 +249,12 @@ public final class SimTransactionLog implements TransactionLog {
 
   @Override
   public List<LogRecord> read(TxId tx) {
-    return shown(() -> disk.read(tx));
+    return flushAndRead(() -> disk.read(tx));
   }
 
   @Override
   public Optional<TxHead> head(TxId tx) {
-    return shown(() -> Optional.ofNullable(disk.head(tx)));
+    return flushAndRead(() -> Optional.ofNullable(disk.head(tx)));
   }
 
   @Override
@@ -292,7 +292,7 @@ public final class SimTransactionLog implements TransactionLog {
   @Override
   public List<TxHead> list(Set<TxHead.Status> statuses, @Nullable TxId after, int limit) {
     requireLimit(limit);
-    return shown(
+    return flushAndRead(
         () ->
             disk.heads(false).stream()
                 .filter(head -> statuses.contains(head.status()))
@@ -331,26 +331,28 @@ public final class SimTransactionLog implements TransactionLog {
     }
   }
 
-  private interface Look<T> {
-    T look();
+  private interface Query<T> {
+    T query();
   }
 
-  private <T> T locked(Look<T> look) {
+  private <T> T locked(Query<T> query) {
     disk.guard.lock();
     try {
-      return look.look();
+      return query.query();
     } finally {
       disk.guard.unlock();
     }
   }
 
-  /** What is shown must be durable, so this process writes what it has first. */
-  private <T> T shown(Look<T> look) {
+  /**
+   * Flushes this process's pending appends and then runs a query, because queries may return only durable data.
+   */
+  private <T> T flushAndRead(Query<T> query) {
     return locked(
         () -> {
           requireOpen();
           disk.persist(disk.pending(this));
-          return look.look();
+          return query.query();
         });
   }
 

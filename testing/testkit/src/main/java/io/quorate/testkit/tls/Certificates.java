@@ -66,10 +66,10 @@ public final class Certificates {
 
   private static void run(List<String> command) throws IOException {
     Process tool = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(tool.getInputStream().readAllBytes(), UTF_8);
+    String output = new String(tool.getInputStream().readAllBytes(), UTF_8);
     try {
       if (tool.waitFor() != 0) {
-        throw new IOException("keytool: " + said);
+        throw new IOException("keytool: " + output);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

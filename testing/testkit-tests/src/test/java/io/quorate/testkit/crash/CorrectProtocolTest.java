@@ -8,7 +8,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A protocol that keeps the rules survives everything, and everything really happened to it. */
+/**
+ * Tests that a correct protocol passes, and that the exploration really injects the expected faults.
+ */
 @Verifies({
   "INV-tx-A",
   "INV-tx-B",
@@ -20,10 +22,12 @@ import org.junit.jupiter.api.Test;
   "INV-tx-H",
   "INV-tx-I"
 })
-final class HonestRelayTest {
+final class CorrectProtocolTest {
   private static final byte[] INPUT = {};
 
-  /** What may be late is worst where a refusal is forgotten. */
+  /**
+   * Uses participants that forget refusals, which is the hardest case for late calls.
+   */
   private static CrashPoints of(Relay relay) {
     return CrashPoints.of(relay, INPUT).forgettingRefusals();
   }
@@ -48,7 +52,7 @@ final class HonestRelayTest {
   }
 
   @Test
-  void branches_at_once_survive_in_every_order() {
+  void parallel_branches_survive_in_every_order() {
     CrashReport report = of(Relay.fan("a", "b")).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
     assertThat(report.runs()).isGreaterThan(5_000);
@@ -56,20 +60,20 @@ final class HonestRelayTest {
 
   @Tag("integration")
   @Test
-  void two_phases_survive() {
+  void a_two_phase_protocol_survives_faults() {
     CrashReport report = of(Relay.reserving("a", "b")).twoPhase(true).crashesMax(1).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
     assertThat(report.runs()).isGreaterThan(5_000);
   }
 
   @Test
-  void a_point_of_no_return_survives_where_refusals_are_remembered() {
+  void a_pivot_is_safe_if_participants_remember_refusals() {
     CrashReport report = CrashPoints.of(Relay.chain("a", "b").pivot("b"), INPUT).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
   }
 
   @Test
-  void a_deadline_races_with_answers_and_outages() {
+  void a_deadline_races_with_responses_and_outages() {
     CrashReport report = of(Relay.chain("a", "b").deadline(Duration.ofMillis(70))).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
     assertThat(report.faults()).containsKey(Fault.SLOW);
@@ -77,7 +81,7 @@ final class HonestRelayTest {
   }
 
   @Test
-  void two_transactions_that_want_one_lock_both_end() {
+  void two_transactions_that_compete_for_a_lock_both_finish() {
     CrashReport report = of(Relay.chain("a", "b").lock("sku:1")).and(INPUT).faultsMax(1).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
     assertThat(report.faults()).containsKey(Fault.PUT_ASIDE);

@@ -30,21 +30,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Ended transactions too large to be carried by one record. Whatever of them a crash or a full disk
- * in the middle of a checkpoint left behind, and whatever of that a later truncation leaves: they
- * stay ended until they are forgotten, and never come back.
+ * Tests that a finished transaction never reappears after eviction. The transaction is too large for one CARRY record, so an interrupted checkpoint or a truncation can leave a fragment without its END record.
  */
-class FileLogForgottenTest {
+class FileLogEvictionTest {
   private static final TxId BIG = tx("ended-big");
   private static final int CARRY = 2;
 
-  private static FileLogWorld unborn() {
+  private static FileLogWorld newWorld() {
     return new FileLogWorld(new SimDisk(), FileLogWorld.SMALL);
   }
 
   /**
-   * Opens a log in which a large transaction has ended, which had held a lock. It began before much
-   * else that is about to be forgotten: the next checkpoint carries it.
+   * Returns the steps that finish a large transaction that held a lock. Its first records are the oldest in the log, so the next checkpoint has to copy it.
    */
   private static List<FileLogWorld.Step> endLarge(FileLogWorld world) {
     List<FileLogWorld.Step> steps = new ArrayList<>();
@@ -57,7 +54,7 @@ class FileLogForgottenTest {
     }
     for (int i = 0; i < 40; i++) {
       String name = "early-" + i;
-      steps.add(() -> come(world, name));
+      steps.add(() -> runShortTransaction(world, name));
     }
     steps.add(() -> world.advance(FileLogWorld.RETENTION.minusSeconds(1)));
     steps.add(() -> world.append(end(BIG, 8)));
@@ -65,18 +62,18 @@ class FileLogForgottenTest {
     return steps;
   }
 
-  private static void come(FileLogWorld world, String name) throws TransactionLogException {
+  private static void runShortTransaction(FileLogWorld world, String name) throws TransactionLogException {
     TxId tx = tx(name);
     world.append(body(begin(tx), new byte[900]), end(tx, 1));
   }
 
   /**
-   * Short ones come and go until a checkpoint has carried what it needs and given back the rest.
+   * Runs the steps and then short transactions until a checkpoint completes. Returns false if a step fails first.
    */
   private static boolean untilCheckpoint(FileLogWorld world, List<FileLogWorld.Step> steps) {
     for (int i = 0; i < 30; i++) {
       String name = "short-" + i;
-      steps.add(() -> come(world, name));
+      steps.add(() -> runShortTransaction(world, name));
     }
     for (FileLogWorld.Step step : steps) {
       if (!world.survives(step)) {
@@ -94,41 +91,42 @@ class FileLogForgottenTest {
   }
 
   /**
-   * Its time is over, its id and its lock are taken again if {@code anew}, and checkpoint after
-   * checkpoint gives its records back; after each, the log is what it should be.
+   * Expires the large transaction, reuses its ID and lock if {@code reuseId}, and verifies recovery after each of the next four checkpoints.
    */
-  private static void checkForgotten(FileLogWorld world, boolean anew)
+  private static void checkEvicted(FileLogWorld world, boolean reuseId)
       throws TransactionLogException {
     world.advance(FileLogWorld.RETENTION);
-    come(world, "later");
+    runShortTransaction(world, "later");
     assertThat(world.log().head(BIG)).isEmpty();
-    if (anew) {
+    if (reuseId) {
       world.append(locking(begin(BIG), "gone"));
     }
     long first = world.log().stats().checkpoints();
     long seen = first;
     for (int i = 0; seen < first + 4; i++) {
       assertThat(i).as("appends until there is a checkpoint").isLessThan(200);
-      come(world, "late-" + i);
+      runShortTransaction(world, "late-" + i);
       world.advance(
-          FileLogWorld.RETENTION.plusSeconds(10)); // The log's time may be ahead a little.
+          FileLogWorld.RETENTION.plusSeconds(10)); // The log's clock may be slightly ahead.
       if (world.log().stats().checkpoints() > seen) {
         seen = world.log().stats().checkpoints();
         FileLogWorld after = world.after(world.disk.copy().afterPowerLoss(Choices.newest()));
         after.openAndCheck();
-        assertThat(after.log().head(BIG).isPresent()).isEqualTo(anew);
+        assertThat(after.log().head(BIG).isPresent()).isEqualTo(reuseId);
         after.log().close();
       }
     }
   }
 
-  /** The same for every cut there can be, wherever checkpoints happen to make theirs. */
-  private static void checkEveryCut(FileLogWorld world, boolean anew)
+  /**
+   * Like {@link #checkEvicted}, but truncates the log at every segment boundary in turn.
+   */
+  private static void checkEveryTruncation(FileLogWorld world, boolean reuseId)
       throws TransactionLogException, IOException {
     world.advance(FileLogWorld.RETENTION);
-    come(world, "later");
+    runShortTransaction(world, "later");
     List<Long> cuts = segments(world.disk);
-    if (anew) {
+    if (reuseId) {
       world.append(locking(begin(BIG), "gone"));
     }
     world.acquire();
@@ -141,7 +139,7 @@ class FileLogForgottenTest {
         wal.truncateBefore(cut);
       }
       after.openAndCheck();
-      assertThat(after.log().head(BIG).isPresent()).as("cut at %d", cut).isEqualTo(anew);
+      assertThat(after.log().head(BIG).isPresent()).as("cut at %d", cut).isEqualTo(reuseId);
       after.log().close();
     }
   }
@@ -154,15 +152,16 @@ class FileLogForgottenTest {
         .toList();
   }
 
-  private static void checkAfter(FileLogWorld world, SimDisk left, boolean anew, String what) {
+  private static void checkAfter(FileLogWorld world, SimDisk left, boolean reuseId, String what) {
     try {
       FileLogWorld cut = world.after(left.copy());
-      cut.wall = world.wall.plus(FileLogWorld.RETENTION).plusSeconds(10); // Forgotten unseen.
+      // Expires before the log is reopened.
+      cut.wall = world.wall.plus(FileLogWorld.RETENTION).plusSeconds(10);
       cut.openAndCheck();
-      checkEveryCut(cut, anew);
+      checkEveryTruncation(cut, reuseId);
       FileLogWorld after = world.after(left);
       after.openAndCheck();
-      checkForgotten(after, anew);
+      checkEvicted(after, reuseId);
     } catch (Exception | AssertionError broken) {
       throw new AssertionError(what + ": " + broken, broken);
     }
@@ -171,19 +170,19 @@ class FileLogForgottenTest {
   @Test
   @Tag("trap-8")
   @Tag("trap-13")
-  void a_crash_at_every_operation_of_a_checkpoint_brings_nothing_back() {
-    FileLogWorld whole = unborn();
+  void a_crash_during_a_checkpoint_never_revives_a_finished_transaction() {
+    FileLogWorld whole = newWorld();
     assertThat(untilCheckpoint(whole, endLarge(whole))).isTrue();
     int changes = whole.disk.changes();
-    FileLogWorld before = unborn();
+    FileLogWorld before = newWorld();
     assertThat(endLarge(before).stream().allMatch(before::survives)).isTrue();
     int incomplete = 0;
     for (int crash = before.disk.changes(); crash < changes; crash++) {
-      FileLogWorld world = unborn();
+      FileLogWorld world = newWorld();
       world.disk.plan(FaultPlan.at(crash, new Fault.PowerLoss(crash * 377 % 4000)));
       assertThat(untilCheckpoint(world, endLarge(world))).isFalse();
       SimDisk newest = world.disk.copy().afterPowerLoss(Choices.newest());
-      incomplete += isCarriedInPart(newest.copy()) ? 1 : 0;
+      incomplete += isPartlyCopied(newest.copy()) ? 1 : 0;
       checkAfter(world, newest, crash % 2 == 0, "power loss at " + crash);
       checkAfter(world, world.disk.copy().afterProcessDeath(), crash % 2 == 1, "death at " + crash);
     }
@@ -191,14 +190,14 @@ class FileLogForgottenTest {
   }
 
   @Test
-  void want_of_room_at_every_operation_of_a_checkpoint_brings_nothing_back() throws Exception {
-    FileLogWorld whole = unborn();
+  void a_full_disk_during_a_checkpoint_never_revives_a_finished_transaction() throws Exception {
+    FileLogWorld whole = newWorld();
     assertThat(untilCheckpoint(whole, endLarge(whole))).isTrue();
-    FileLogWorld before = unborn();
+    FileLogWorld before = newWorld();
     assertThat(endLarge(before).stream().allMatch(before::survives)).isTrue();
     int incomplete = 0;
     for (int from = before.disk.changes(); from < whole.disk.changes(); from++) {
-      FileLogWorld world = unborn();
+      FileLogWorld world = newWorld();
       int full = from;
       world.disk.plan(
           op ->
@@ -208,16 +207,18 @@ class FileLogForgottenTest {
       if (untilCheckpoint(world, endLarge(world))) {
         continue;
       }
-      incomplete += isCarriedInPart(world.disk.copy()) ? 1 : 0;
+      incomplete += isPartlyCopied(world.disk.copy()) ? 1 : 0;
       world.disk.plan(FaultPlan.none());
       world.advance(Duration.ofSeconds(2));
-      checkForgotten(world, from % 2 == 0);
+      checkEvicted(world, from % 2 == 0);
     }
     assertThat(incomplete).as("no room in the middle of its carry").isPositive();
   }
 
-  /** Whether some of the large one was carried, and not the last of it. */
-  private static boolean isCarriedInPart(SimDisk disk) {
+  /**
+   * Returns whether a checkpoint has copied part of the large transaction, but not its END record.
+   */
+  private static boolean isPartlyCopied(SimDisk disk) {
     List<WalRecord> carried = new ArrayList<>();
     try (WriteAheadLog wal =
         WriteAheadLog.open(
@@ -234,8 +235,8 @@ class FileLogForgottenTest {
   }
 
   @Test
-  void a_lock_of_two_open_transactions_is_corruption() throws Exception {
-    FileLogWorld world = unborn();
+  void a_lock_held_by_two_open_transactions_is_corruption() throws Exception {
+    FileLogWorld world = newWorld();
     world.open();
     world.acquire();
     world.append(locking(begin(tx("a")), "one"));
@@ -261,7 +262,9 @@ class FileLogForgottenTest {
         .hasMessageContaining("./quorate txlog list sim");
   }
 
-  /** "two" becomes "one" where it is the name of a lock. */
+  /**
+   * Renames the lock "two" to "one" in an encoded append.
+   */
   private static byte[] renamed(byte[] payload) {
     for (int i = 0; i + 6 <= payload.length; i++) {
       if (payload[i + 1] == 't' && payload[i + 3] == 'w' && payload[i + 5] == 'o') {

@@ -10,18 +10,17 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * A simulated log: a crash loses exactly what it is told to.
- *
- * @param disk the log itself
- * @param log what the coordinator sees of it
- * @param view makes that of each life's log: itself, but for tests of this package
+ * A handle on a simulated log, where the caller chooses which appends a crash loses.
+ * @param disk the simulated log
+ * @param log the log as the coordinator sees it
+ * @param view derives {@code log} from {@code disk} for each process; the identity, except in tests that inject defects
  */
-record SimLogLife(
+record SimLogHandle(
     SimTransactionLog disk, TransactionLog log, Function<SimTransactionLog, TransactionLog> view)
     implements LogHandle {
 
-  static SimLogLife on(SimTransactionLog disk, Function<SimTransactionLog, TransactionLog> view) {
-    return new SimLogLife(disk, view.apply(disk), view);
+  static SimLogHandle on(SimTransactionLog disk, Function<SimTransactionLog, TransactionLog> view) {
+    return new SimLogHandle(disk, view.apply(disk), view);
   }
 
   @Override
@@ -56,6 +55,6 @@ record SimLogLife(
 
   @Override
   public void end() {
-    // No other process has it open.
+    // A simulated log holds no resources.
   }
 }

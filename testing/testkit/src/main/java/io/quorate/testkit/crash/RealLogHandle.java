@@ -10,20 +10,21 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A log on real storage. Which LAZY records it loses in a crash may differ each time; so that the
- * same choices lead to the same run, all records are written as {@code FORCED} here.
+ * A handle on a log with real storage. Such a log loses {@code LAZY} records nondeterministically in a crash, so all records are written as {@code FORCED} to keep runs reproducible.
  */
-final class RealLogLife implements LogHandle {
+final class RealLogHandle implements LogHandle {
   private static final AtomicLong RUNS = new AtomicLong();
 
   private final LogHome home;
   private final String prefix;
   private final TransactionLog log;
 
-  /** Those of this run that are open: the paused ones, too. */
+  /**
+   * The logs that this run has open, including those of paused processes.
+   */
   private final List<TransactionLog> open;
 
-  private RealLogLife(LogHome home, String prefix, List<TransactionLog> open) {
+  private RealLogHandle(LogHome home, String prefix, List<TransactionLog> open) {
     this.home = home;
     this.prefix = prefix;
     this.open = open;
@@ -36,11 +37,10 @@ final class RealLogLife implements LogHandle {
   }
 
   /**
-   * The log for the first process of a run: its transactions have names that no earlier run has
-   * used.
+   * Opens the log for the first process of a run, with an ID prefix that no earlier run has used.
    */
-  static RealLogLife in(LogHome home) {
-    return new RealLogLife(home, "run-" + RUNS.incrementAndGet() + "/tx-", new ArrayList<>());
+  static RealLogHandle in(LogHome home) {
+    return new RealLogHandle(home, "run-" + RUNS.incrementAndGet() + "/tx-", new ArrayList<>());
   }
 
   @Override
@@ -77,12 +77,12 @@ final class RealLogLife implements LogHandle {
   @Override
   public LogHandle crash(int kept) {
     kill(log);
-    return new RealLogLife(home, prefix, open);
+    return new RealLogHandle(home, prefix, open);
   }
 
   @Override
   public LogHandle pause() {
-    return new RealLogLife(home, prefix, open);
+    return new RealLogHandle(home, prefix, open);
   }
 
   @Override
