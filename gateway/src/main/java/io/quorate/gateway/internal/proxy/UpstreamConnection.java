@@ -73,7 +73,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
   /**
    * Creates an unconnected socket.
    *
-   * @throws ChannelException if the process has no file descriptor left
+   * @throws io.netty.channel.ChannelException if the process has no file descriptor left
    */
   UpstreamConnection(Endpoint endpoint, EventLoop loop, BufferBudget budget) {
     this.unsent = new WriteQueue(budget);
@@ -343,7 +343,9 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
       return attempt == null || attempt.isBodiless(((HttpResponse) message).status().code());
     }
 
-    /** Older versions of Netty would drop {@code Content-Length} and go on. */
+    /**
+     * Rejects ambiguous framing, which older Netty versions would accept.
+     */
     @Override
     protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {
       throw new IllegalArgumentException("both Transfer-Encoding and Content-Length");

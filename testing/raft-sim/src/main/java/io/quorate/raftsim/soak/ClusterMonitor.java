@@ -1,0 +1,209 @@
+package io.quorate.raftsim.soak;
+
+import io.quorate.core.time.Ticker;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Polls every node ten times a second for its role and the digest of its state machine.
+ * 
+ * <p>Reports an error if two nodes lead the same term, or have different digests at the same index.
+ */
+final class ClusterMonitor implements AutoCloseable {
+  private static final int EVERY_MILLIS = 100;
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  private record Seen(
+      boolean leads, long term, long leader, long index, String digest, long askedNanos) {}
+
+  private final ClientEndpoints endpoints;
+  private final Ticker ticker;
+  private final Findings findings;
+  private final Map<Long, Seen> latest = new ConcurrentHashMap<>();
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** The leaders by term; guarded by the lock. */
+  private final Map<Long, Long> leaders = new HashMap<>();
+
+  /** The digests by index; guarded by the lock. */
+  private final Map<Long, String> digests = new HashMap<>();
+
+  /**
+   * By the socket file of a process, the snapshots that it has taken and restored; guarded by the
+   * lock.
+   */
+  private final Map<Path, int[]> snapshots = new HashMap<>();
+
+  ClusterMonitor(ClientEndpoints endpoints, Ticker ticker, Findings findings) {
+    this.endpoints = endpoints;
+    this.ticker = ticker;
+    this.findings = findings;
+  }
+
+  /** Polls a node from now on, until it is removed. */
+  void follow(long node) {
+    threads.removeIf(thread -> !thread.isAlive());
+    threads.add(Thread.ofVirtual().start(() -> poll(node)));
+  }
+
+  private void poll(long node) {
+    NodeConnection connection = null;
+    Path connectedTo = null;
+    try {
+      while (!closed.await(EVERY_MILLIS, TimeUnit.MILLISECONDS) && endpoints.nodeIds().contains(node)) {
+        Path socketPath = endpoints.socketPath(node);
+        if (socketPath == null) {
+          continue; // It is down: try again later.
+        }
+        try {
+          if (connection == null || !socketPath.equals(connectedTo)) {
+            connection = reconnect(connection, socketPath);
+            connectedTo = socketPath;
+          }
+          long asked = ticker.nanos();
+          recordState(node, socketPath, connection.ask("state"), asked);
+        } catch (IOException e) {
+          connectedTo = null; // It has just ended, or is paused: try again later.
+        }
+      }
+      latest.remove(node);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (RuntimeException e) {
+      findings.add("node %d reports an invalid state: %s".formatted(node, e));
+    } finally {
+      if (connection != null) {
+        connection.close();
+      }
+    }
+  }
+
+  private static NodeConnection reconnect(@Nullable NodeConnection old, Path socketPath)
+      throws IOException {
+    if (old != null) {
+      old.close();
+    }
+    return new NodeConnection(socketPath, TIMEOUT);
+  }
+
+  private void recordState(long node, Path socketPath, String[] words, long asked) {
+    Seen seen =
+        new Seen(
+            words[1].equals("LEADER"),
+            Long.parseLong(words[2]),
+            Long.parseLong(words[3]),
+            Long.parseLong(words[4]),
+            words[5],
+            asked);
+    latest.put(node, seen);
+    lock.lock();
+    try {
+      snapshots.put(socketPath, new int[] {Integer.parseInt(words[6]), Integer.parseInt(words[7])});
+      if (seen.leads) {
+        Long other = leaders.putIfAbsent(seen.term, node);
+        if (other != null && other != node) {
+          findings.add("nodes %d and %d lead term %d".formatted(other, node, seen.term));
+        }
+      }
+      String other = digests.putIfAbsent(seen.index, seen.digest);
+      if (other != null && !other.equals(seen.digest)) {
+        findings.add(
+            "node %d has digest %s at index %d, and another had %s"
+                .formatted(node, seen.digest, seen.index, other));
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The leader that was observed in the latest term; 0 if there was none. */
+  long leader() {
+    long term = -1;
+    long leader = 0;
+    for (Map.Entry<Long, Seen> each : latest.entrySet()) {
+      if (each.getValue().leads && each.getValue().term > term) {
+        term = each.getValue().term;
+        leader = each.getKey();
+      }
+    }
+    return leader;
+  }
+
+  /** The number of terms in which a leader was observed. */
+  int elections() {
+    lock.lock();
+    try {
+      return leaders.size();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The numbers of snapshots that were taken and restored. */
+  int[] snapshots() {
+    lock.lock();
+    try {
+      int[] sum = new int[2];
+      for (int[] each : snapshots.values()) {
+        sum[0] += each[0];
+        sum[1] += each[1];
+      }
+      return sum;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Waits until all nodes have the same index and digest; returns false on a time-out. */
+  boolean awaitConvergence(Duration timeout) throws InterruptedException {
+    long began = ticker.nanos();
+    while (ticker.nanos() - began < timeout.toNanos()) {
+      if (hasConvergedSince(began)) {
+        return true;
+      }
+      if (closed.await(EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
+        return false;
+      }
+    }
+    return false;
+  }
+
+  private boolean hasConvergedSince(long nanos) {
+    Collection<Long> nodes = endpoints.nodeIds();
+    return latest.keySet().equals(Set.copyOf(nodes))
+        && latest.values().stream().allMatch(seen -> seen.askedNanos - nanos > 0)
+        && latest.values().stream().mapToLong(Seen::index).distinct().count() == 1
+        && latest.values().stream().map(Seen::digest).distinct().count() == 1;
+  }
+
+  /** The last observed state of each node. */
+  String words() {
+    StringBuilder words = new StringBuilder();
+    latest.forEach(
+        (node, seen) ->
+            words.append(
+                "node %d: term %d, leader %d, index %d, digest %s; "
+                    .formatted(node, seen.term, seen.leader, seen.index, seen.digest)));
+    return words.toString();
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+    threads.forEach(Thread::interrupt);
+  }
+}
